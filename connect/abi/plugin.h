@@ -480,6 +480,10 @@ typedef struct weir_cut {
     /* The input topics whose existing rows are incomplete. */
     const weir_text* loading;
     uint64_t loading_count;
+    /* The input topics whose latest load was stopped or paused before its end. May be beyond
+       `size`. */
+    const weir_text* unfinished;
+    uint64_t unfinished_count;
 } weir_cut;
 
 /* The limits of a sink's verify(), and the host's services for it. */

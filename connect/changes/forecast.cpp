@@ -11,6 +11,7 @@
 #include "connect/offsets/source_offsets.hpp"
 #include "connect/pipeline/difference.hpp"
 #include "connect/pipeline/sink_steps.hpp"
+#include "connect/pipeline/step_facts.hpp"
 #include "connect/pipeline/view_check.hpp"
 #include "connect/state/durable_store.hpp"
 #include "connect/worker/group_offsets.hpp"
@@ -59,15 +60,12 @@ void add_abandoned_state(const component& before, const component* now, componen
     }
 }
 
-bool is_hiding(const data::transform_step& step) {
-    return step.type.contains("MaskField") || step.type.contains("ReplaceField");
-}
-
 void add_sink_steps(const component& before, const component& now, component_plan& into) {
     const auto filters = filters_of(before).checksum;
     if (filters != 0 && filters != filters_of(now).checksum) {
         into.add({effect_kind::leftover,
-                  "what its former `smt` or insert.mode has left out stays unwritten",
+                  "what its former `smt`, insert.mode or primary.key.fields has left out stays "
+                  "unwritten",
                   reset_command(now)});
     }
     if (routers_of(before) != routers_of(now) && names_table_by_topic(now, false)) {
@@ -78,10 +76,26 @@ void add_sink_steps(const component& before, const component& now, component_pla
     }
 }
 
+void add_capture_steps(const component& before, const component& now, component_plan& into) {
+    if (routers_of(before) != routers_of(now)) {
+        into.add(
+            {effect_kind::loss,
+             "if a router now gives a table another topic, that topic lacks the changes so far",
+             "afterwards " + reset_command(now)});
+    }
+    const auto is_new_filter = [&](const data::transform_step& step) {
+        return pipeline::is_filter(step) && std::ranges::count(before.smt, step) == 0;
+    };
+    if (std::ranges::any_of(now.smt, is_new_filter))
+        into.add(
+            {effect_kind::loss, "views and copies do not get the changes that a Filter drops"});
+}
+
 // Of options that apply only to what is written from now on.
 void add_unchanged_data(const component& before, const component& now, component_plan& into) {
     const auto is_added = [&](const data::transform_step& step) {
-        return is_hiding(step) && std::ranges::none_of(before.smt, [&](const auto& each) {
+        return pipeline::hides_values(step) &&
+               std::ranges::none_of(before.smt, [&](const auto& each) {
                    return each.type == step.type && each.options == step.options;
                });
     };
@@ -92,6 +106,8 @@ void add_unchanged_data(const component& before, const component& now, component
     }
     if (now.kind == component_kind::sink && now.type == "postgres")
         add_sink_steps(before, now, into);
+    if (now.kind == component_kind::source && now.type == "postgres")
+        add_capture_steps(before, now, into);
     if (before.partitions != now.partitions) {
         into.add({effect_kind::leftover, "existing topics keep their number of partitions",
                   "to change it, delete them and " + reset_command(now)});
@@ -307,8 +323,8 @@ void doubt_readers(const std::vector<component>& components, std::vector<compone
             if (std::erase_if(plan.effects, misfits) > 0)
                 plan.outcome = plan.changes.empty() ? action::added : action::rebuilt;
             plan.add({effect_kind::unknown,
-                      fmt::format("transform.{} changes its input, so it fails if a column that it "
-                                  "reads is then missing",
+                      fmt::format("transform.{} changes its input, so it fails or shows a problem "
+                                  "if a column that it reads is then missing",
                                   writer.name)});
         }
     }

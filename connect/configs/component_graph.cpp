@@ -319,6 +319,13 @@ bool component_graph::feeds_a_table(const std::string& transform) const {
     return found != by_name_.end() && pipeline::feeds_a_table(all(), *found->second);
 }
 
+pipeline::topic_users component_graph::users_of(source_topic wanted) const {
+    const std::lock_guard lock(mutex_);
+    const auto found = by_name_.find(wanted.source);
+    if (found == by_name_.end()) return {};
+    return pipeline::users_of(all(), *found->second, wanted.topic);
+}
+
 std::string component_graph::stale_reader(const std::string& source,
                                           const source_topics& topics) const {
     const std::lock_guard lock(mutex_);

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "connect/pipeline/reader.hpp"
+#include "connect/pipeline/topic_users.hpp"
 
 namespace weir::connect::configs {
 
@@ -41,6 +42,12 @@ class component_graph {
     };
     // The first of pipeline::stale_readers(); empty if there is none. Takes linear time.
     std::string stale_reader(const std::string& source, const source_topics& topics) const;
+    struct source_topic {
+        const std::string& source;
+        const std::string& topic;
+    };
+    // Takes linear time.
+    pipeline::topic_users users_of(source_topic wanted) const;
     // See pipeline::feeds_a_table(). Takes linear time.
     bool feeds_a_table(const std::string& transform) const;
     // A line for each consumer group, slot or file that a connector created by REST shares with

@@ -189,7 +189,7 @@ const decoded_record& value_decoder::take_value(data::arena& memory) {
     }
     if (!header.empty() && out_.event == nullptr) {
         const auto role = *data::role_in(header);
-        out_.is_of_view = role != record_role::captured && role != record_role::result;
+        out_.is_of_view = data::is_view_role(role);
         if (out_.is_of_view && out_.row != nullptr) {
             out_.change = role == record_role::insert ? "c" : "u";
             out_.before = nullptr;

@@ -112,6 +112,11 @@ enum class record_role : char {
     removal = 'd'
 };
 
+constexpr bool is_view_role(record_role role) {
+    return role == record_role::insert || role == record_role::upsert ||
+           role == record_role::removal;
+}
+
 struct row_types {
     typed_columns columns;                  // empty: untyped
     std::vector<std::string> omitted = {};  // unchanged TOAST values that the row lacks

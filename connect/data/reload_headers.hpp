@@ -4,6 +4,8 @@
 
 #include <string_view>
 
+#include "connect/data/value.hpp"
+
 namespace weir::connect::data {
 
 // On the truncate event, if the table's rows have keys. The event itself has none.
@@ -11,7 +13,16 @@ inline constexpr std::string_view keyed_rows_header = "__weir.keyed";
 // On the first row after that event, for readers whose transforms drop truncates. A sink of rows
 // also gets it on an empty record in place of the dropped event, with the topic after its routers.
 inline constexpr std::string_view first_row_header = "__weir.reloaded";
+// That header's value on the empty record, if the sink's routers choose a topic for each row.
+inline constexpr std::string_view any_topic = "*";
 // On each row of a back-fill with a condition.
 inline constexpr std::string_view partial_load_header = "__weir.partial";
+
+// For a truncate event. That of a TRUNCATE statement has a transaction, and no rows need follow it.
+inline bool begins_snapshot(const value& truncate) {
+    const auto* source = find_field(truncate, "source");
+    const auto* transaction = source == nullptr ? nullptr : find_field(*source, "txId");
+    return transaction != nullptr && is_null(*transaction);
+}
 
 }  // namespace weir::connect::data

@@ -11,6 +11,13 @@ class row_retractor {
     virtual ~row_retractor() = default;
     // Whether apply() has dropped a truncate that begins a new snapshot, since the last call.
     virtual bool take_snapshot_truncate() = 0;
+    struct lost_column {
+        std::string topic;
+        std::string reason;
+    };
+    // The columns that the SQL reads, and that the latest row of an input table lacks. Nothing
+    // before the first row.
+    virtual std::optional<std::vector<lost_column>> lost_columns() const = 0;
     // As apply(), but appends a tombstone for each row, and nothing else.
     virtual std::expected<void, stream_error> retract(const topic_record& record,
                                                       std::int64_t now_us, arena& memory,

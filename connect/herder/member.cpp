@@ -62,6 +62,9 @@ member::member(driver_options given, const identity& self)
         return components.graph()->stale_reader(source,
                                                 {.abandoned = abandoned, .written = written});
     };
+    worker.users_of = [this](const auto& source, const auto& topic) {
+        return components.graph()->users_of({.source = source, .topic = topic});
+    };
     if (!worker.worker_id.empty()) {
         worker.owners = std::make_shared<stores::owner_store>(log_options_of(worker, "weir-owners"),
                                                               options.group);

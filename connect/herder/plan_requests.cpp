@@ -4,6 +4,7 @@
 #include "connect/herder/requests.hpp"
 #include "connect/limits/timed_call.hpp"
 #include "connect/pipeline/difference.hpp"
+#include "connect/pipeline/mask_reach.hpp"
 
 namespace weir::connect::herder {
 namespace {
@@ -185,8 +186,21 @@ std::vector<component_plan> requests::plan_edit(const local_ptr& before,
         const auto was = self_.runner->last_was(*before->component);
         refusal = pipeline::check_former_name(was, *edit.now->component);
     }
+    if (edit.now && refusal.empty()) {
+        const auto reached =
+            edit.before ? std::optional(reached_masks(*before->component)) : std::nullopt;
+        refusal = pipeline::check_masks(reached, *edit.now->component);
+    }
     if (refusal.empty()) {
+        const bool is_removal = !edit.now;
         out.push_back(forecast_in_time(std::move(edit), until));
+        const auto was = is_removal && before ? self_.runner->last_was(*before->component) : "";
+        if (!was.empty() && was != before->component->state_name()) {
+            out.back().add({effect_kind::leftover,
+                            "what it has under its first name stays, such as a replication slot or "
+                            "a consumer group",
+                            fmt::format("to see it in the plan, first set was = \"{}\"", was)});
+        }
         return out;
     }
     auto& refused = out.emplace_back(changes::outline(edit));

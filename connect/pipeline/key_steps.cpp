@@ -11,6 +11,8 @@
 #include "base/text/ascii.hpp"
 #include "base/text/lists.hpp"
 #include "connect/kafka/client.hpp"
+#include "connect/pipeline/step_facts.hpp"
+#include "connect/pipeline/view_check.hpp"
 
 namespace weir::connect::pipeline {
 namespace {
@@ -41,35 +43,6 @@ std::string items_naming(const data::transform_step& step,
     return fmt::to_string(fmt::join(found, ","));
 }
 
-std::string_view short_name(std::string_view type) {
-    return type.substr(type.rfind('.') + 1);
-}
-
-bool changes_topics(const data::transform_step& step) {
-    return step.type.contains("Router") || step.type.contains("Topic");
-}
-
-bool tests_topic(const data::transform_step& step) {
-    return step.predicate.ends_with("TopicNameMatches");
-}
-
-// Without a topic predicate, which the source evaluates, and the options that choose a topic.
-std::string key_step_text(const data::transform_step& step) {
-    auto text = fmt::format("{}|", short_name(step.type));
-    const auto add = [&](auto options) {
-        std::ranges::sort(options);
-        for (const auto& [name, value] : options) {
-            if (!name.starts_with("route.")) text += fmt::format("{}={}\n", name, value);
-        }
-    };
-    add(step.options);
-    if (tests_topic(step)) return text;
-    if (!step.predicate.empty())
-        text += fmt::format("{}|{}|", short_name(step.predicate), step.negate);
-    add(step.predicate_options);
-    return text;
-}
-
 std::string checksum_of(const std::string& text) {
     return std::to_string(base::crc32c(base::as_bytes(text)));
 }
@@ -79,17 +52,26 @@ std::string checksum_of(const std::string& text) {
 std::string describe_key_steps(const std::vector<data::transform_step>& steps) {
     std::vector<base::json::value> out;
     std::set<std::string_view> copied;  // the fields that a later ValueToKey reads
+    const bool unwraps = std::ranges::any_of(
+        steps, [](const auto& each) { return each.type.ends_with("ExtractNewRecordState"); });
     for (const auto& step : steps | std::views::reverse) {
         const auto items = step.type.ends_with("$Value") ? items_naming(step, copied) : "";
         auto entry = base::json::value::object();
         if (changes_keys(step)) {
-            entry.set("key", checksum_of(key_step_text(step)));
+            // The source evaluates a topic predicate itself.
+            entry.set("key", checksum_of(step_text(step, !tests_topic(step))));
         } else if (!items.empty()) {
-            entry.set("field", checksum_of(fmt::format("{}|{}", short_name(step.type), items)));
-        } else if (out.empty() || !changes_topics(step)) {
-            continue;
+            entry.set("field", checksum_of(fmt::format("{}|{}", short_type(step.type), items)));
         }
-        if (changes_topics(step)) entry.set("routes", true);
+        // Until a step unwraps events, a tombstone only repeats a delete.
+        const bool drops_tombstones = is_filter(step) && step.predicate.ends_with("Tombstone");
+        if (leaves_out_deletes(step) || (drops_tombstones && unwraps)) {
+            entry.set("deletes", true);
+        } else if (hides_values(step) || (is_filter(step) && !drops_tombstones)) {
+            entry.set("omits", checksum_of(step_text(step, !tests_topic(step))));
+        }
+        if (entry.members().empty() && (out.empty() || !is_router(step))) continue;
+        if (is_router(step)) entry.set("routes", true);
         if (tests_topic(step)) {
             entry.set("topics", std::string(kafka::value_of(step.predicate_options, "pattern")));
             entry.set("negate", step.negate);

@@ -8,8 +8,8 @@
 
 namespace weir::connect::pipeline {
 
-// The value of sdk::key_steps_setting; empty if no step changes the keys. Sources store the
-// checksums in it, so they must stay the same in all releases.
+// The value of sdk::key_steps_setting; empty if no step changes the keys or leaves out data.
+// Sources store the checksums in it, so they must stay the same in all releases.
 std::string describe_key_steps(const std::vector<data::transform_step>& steps);
 
 }  // namespace weir::connect::pipeline

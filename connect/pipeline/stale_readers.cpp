@@ -8,6 +8,7 @@
 #include "base/text/ascii.hpp"
 #include "base/text/glob.hpp"
 #include "base/text/lists.hpp"
+#include "connect/pipeline/step_facts.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
 #include "connect/pipeline/view_check.hpp"
 
@@ -21,9 +22,7 @@ std::string routed_pattern(const data::transform_step& step) {
         const auto group = replacement.find_first_of("$\\");
         return std::string(replacement.substr(0, group)) + (group == replacement.npos ? "" : "*");
     }
-    const bool routes = step.type.ends_with("Router") || step.type.contains("ExtractTopic") ||
-                        !kafka::value_of(step.options, "route.by.field").empty();
-    return routes ? "*" : "";
+    return is_router(step) ? "*" : "";
 }
 
 std::span<const std::string> list_of(const component& source, std::string_view option) {
@@ -141,6 +140,26 @@ std::vector<std::string> output_patterns(const component& writer) {
 
 bool may_write(const component& writer, const std::string& topic) {
     return may_write(writer, topic, true);
+}
+
+topic_users users_of(const component_list& all, const component& source, const std::string& topic) {
+    topic_users out;
+    std::set<std::string> seen;
+    for (const auto* each : all) {
+        if (each != &source && each->kind == source.kind && each->type == source.type &&
+            may_write(*each, topic))
+            out.sources.push_back(
+                {each->name, each->state_name(), each->settings.text("format") == "exact"});
+        out.has_stateful_writer |= each->is_stateful && may_write(*each, topic);
+        for (const auto& input : each->from) {
+            if (!reads(*each, input, topic)) continue;
+            const auto* keeper = find_keeper(all, *each, input, seen);
+            if (keeper == nullptr) continue;
+            (each->kind == component_kind::transform ? out.view : out.copy) =
+                fmt::format("{}.{}", table_of(keeper->kind), keeper->name);
+        }
+    }
+    return out;
 }
 
 bool feeds_a_table(const component_list& all, const component& transform) {

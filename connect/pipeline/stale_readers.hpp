@@ -4,6 +4,7 @@
 #include <span>
 
 #include "connect/pipeline/pipeline.hpp"
+#include "connect/pipeline/topic_users.hpp"
 
 namespace weir::connect::pipeline {
 
@@ -13,6 +14,8 @@ using component_list = std::vector<const component*>;
 std::vector<std::string> output_patterns(const component& writer);
 // `topic` may be a pattern. The lists of tables of a Postgres source count.
 bool may_write(const component& writer, const std::string& topic);
+
+topic_users users_of(const component_list& all, const component& source, const std::string& topic);
 
 // Lists the transforms downstream of `writer`, in breadth-first order.
 component_list transforms_after(const component_list& all, const component& writer);

@@ -14,7 +14,10 @@ inline constexpr const char* starts_at_end_setting = "weir.starts_at_end";
 
 // A position that the host takes from its batch, and does not store. In the offset, `ids` has a
 // number of 32 bits for each of the batch's `topics`, which identifies the table and its database.
-// `partial` lists the loading topics that get only some of their rows.
+// `partial` lists the loading topics that may get only some of their rows, and `unfinished` those
+// whose latest load was stopped or paused. Both hold until the next such position.
+// `truncated` has an object for each truncate event of the batch: its `topic`; `run`, which is
+// equal for truncates without a row between them; and `spares`, true if the topic has other tables.
 inline constexpr const char* table_details_partition = R"({"source":"table-details"})";
 
 }  // namespace weir::sdk

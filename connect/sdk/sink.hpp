@@ -12,6 +12,12 @@
 
 namespace weir::sdk {
 
+// Empty with a host of an earlier release.
+inline std::span<const weir_text> unfinished_topics(const weir_cut& cut) {
+    if (cut.size <= offsetof(weir_cut, unfinished_count)) return {};
+    return {cut.unfinished, static_cast<std::size_t>(cut.unfinished_count)};
+}
+
 class sink {
   public:
     virtual ~sink() = default;

@@ -71,6 +71,8 @@ std::optional<seen_component> component_of(const json& from) {
     if (kind == "transform") out.kind = pipeline::component_kind::transform;
     out.group = from["group"].string();
     out.was = from["was"].string();
+    for (const auto& each : from["masks"].items())
+        out.masks.emplace_back(each.string());
     out.type = from["type"].string();
     out.data_dir = from["data_dir"].string();
     out.file = from["file"].string();
@@ -96,6 +98,7 @@ std::string line_of(const std::string& key, const seen_component& of) {
                                {"settings", settings.is_array() ? settings : json::array()}});
     if (!of.group.empty()) entry.set("group", of.group);
     if (!of.was.empty()) entry.set("was", of.was);
+    if (!of.masks.empty()) entry.set("masks", json::array_of(of.masks));
     return json(key).dump() + ": " + entry.dump();
 }
 

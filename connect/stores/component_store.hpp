@@ -33,6 +33,7 @@ struct seen_component {
     bool began_earlier = false;  // a sink that an earlier release began
     std::string group = {};      // of a stateful transform; others are stored only with `was`
     std::string was = {};        // the option
+    std::vector<std::string> masks = {};  // see pipeline::reached_masks()
 
     // Otherwise only its names are known.
     bool has_run() const { return !type.empty(); }

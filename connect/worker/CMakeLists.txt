@@ -16,7 +16,7 @@ weir_library(weir_worker plugin_task.cpp task_metrics.cpp used_topics.cpp
        supervisor.cpp task_run.cpp component_hooks.cpp ownership.cpp orphan_fencer.cpp
        topic_watch.cpp topic_subscription.cpp task_memory.cpp memory_budget.cpp given_offsets.cpp
        group_offsets.cpp sink_origin.cpp cut_writer.cpp captured_topics.cpp sink_group.cpp
-       missing_inputs.cpp
+       missing_inputs.cpp truncate_watch.cpp topic_ids.cpp
        cut_input_queries.cpp snapshot_calls.cpp signal_topic.cpp
        transform_warnings.cpp view_state.cpp view_topics.cpp task_figures.cpp
        record_tools.cpp registry_wait.cpp task_admission.cpp transform_avro.cpp

@@ -3,17 +3,19 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
 #include <set>
 
 #include "base/log.hpp"
 #include "base/time/clock.hpp"
-#include "connect/kafka/builtin/admin.hpp"
+#include "connect/data/column_types.hpp"
 #include "connect/kafka/offsets.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
 #include "connect/pipeline/view_check.hpp"
 #include "connect/sdk/host_settings.hpp"
 #include "connect/stores/position_survey.hpp"
 #include "connect/worker/topic_watch.hpp"
+#include "connect/worker/view_state.hpp"
 
 namespace weir::connect::worker {
 namespace {
@@ -38,12 +40,11 @@ base::json::value table_details_in(const weir_batch& batch) {
     return {};
 }
 
-// Only a load of all rows replaces those that a topic has lost.
-core::topic_list whole_loads(core::topic_list loading, const base::json::value& details) {
-    if (!details["partial"].is_array()) return loading;
-    for (const auto& each : details["partial"].items())
-        std::erase(loading, each.string());
-    return loading;
+core::topic_list names_in(const base::json::value& list) {
+    core::topic_list out;
+    for (const auto& each : list.items())
+        out.emplace_back(each.string());
+    return out;
 }
 
 }  // namespace
@@ -69,30 +70,19 @@ void captured_topics::add_position(std::vector<core::position>& positions) {
         positions.push_back({partition, std::move(offset)});
 }
 
-// A broker that does not answer must not hold up the records, so another thread asks.
 void captured_topics::check_ids() {
-    if (question_ && question_->is_answered) {
-        ledger_.compare(question_->ids);
+    if (const auto ids = question_.take()) {
+        ledger_.compare(*ids);
         describe_problem();
-        question_.reset();
     }
-    const bool is_due = !question_ && base::steady_ms() >= check_at_ms_;
+    const bool is_due = !question_.is_open() && base::steady_ms() >= check_at_ms_;
     if (!is_due) return;
     check_at_ms_ = base::steady_ms() + topic_check_interval_ms;
+    truncates_.check();
     find_stale_reader(ledger_.topics(false));
     auto topics =
         keeps_tables(*setup_.component) ? ledger_.topics(true) : ledger_.superseded_topics();
-    if (topics.empty() || !kafka::builtin::supports_admin(setup_.options->client_settings)) return;
-    question_ = std::make_shared<id_question>();
-    auto thread = limits::try_start_thread([question = question_, topics = std::move(topics),
-                                            client = client_options_of(*setup_.options, "admin")] {
-        const auto found = kafka::builtin::admin(client).topic_ids(topics);
-        for (std::size_t index = 0; found && index < topics.size(); ++index)
-            question->ids[topics[index]] = (*found)[index];
-        question->is_answered = true;
-    });
-    if (!thread) return question_.reset();
-    thread->detach();
+    ask_for_ids(setup_, std::move(topics), question_);
 }
 
 // The readers change without a restart of the source.
@@ -116,9 +106,9 @@ void captured_topics::find_stale_reader(const std::vector<std::string>& written)
     describe_problem();
 }
 
-std::expected<core::topic_list, run_end> captured_topics::with_records(
+std::expected<captured_topics::partition_map, run_end> captured_topics::with_records(
     const core::topic_list& topics) const {
-    core::topic_list out;
+    partition_map out;
     if (topics.empty() || !setup_.topics) return out;
     const auto listing = setup_.topics->list([&] { return setup_.control->is_ending(); });
     if (!listing) return std::unexpected(asked());
@@ -137,10 +127,40 @@ std::expected<core::topic_list, run_end> captured_topics::with_records(
                 kafka::offset_range_of(*client, topic.name, partition, range_timeout);
             if (!range) return std::unexpected(may_heal(range.error().text));
             if (range->end == 0) continue;
-            core::add_topic(out, topic.name);
+            out[topic.name] = partition;
             break;
         }
     }
+    return out;
+}
+
+// Whether the last records of a partition show that a Weir source has written it.
+std::expected<bool, run_end> captured_topics::ends_with_captured_row(
+    const core::partition_name& partition) const {
+    constexpr std::int64_t tail_offsets = 20;
+    const auto& [topic, index] = partition;
+    const auto client =
+        kafka::consumer::create(query_client_options(*setup_.options, "weir-topics"), {});
+    if (!client) return std::unexpected(may_heal(client.error().text));
+    const auto range = kafka::offset_range_of(**client, topic, index, range_timeout);
+    if (!range) return std::unexpected(may_heal(range.error().text));
+    bool out = false;
+    const auto visit = [&](const kafka::message& message) {
+        if (!message.value) return true;
+        out = std::ranges::any_of(message.headers(), [](const auto& each) {
+            return each.key == data::types_header && each.value &&
+                   data::role_in(base::as_text(*each.value)) == data::record_role::captured;
+        });
+        return true;
+    };
+    // A source needs no right to read its topics, so a failure only leaves the question open.
+    (void)state::scan_partition(
+        {.topic = topic,
+         .partition = index,
+         .range = {std::max(range->begin, range->end - tail_offsets), range->end},
+         .is_stopping = [&] { return setup_.control->is_ending(); },
+         .open_wait_ms = 0},
+        topic_access_of(setup_, **client), visit);
     return out;
 }
 
@@ -162,24 +182,34 @@ write_result captured_topics::find_inherited(const suspects& found) {
     if (setup_.control->is_ending()) return std::unexpected(asked());
     if (!ledgers) return std::unexpected(may_heal(ledgers.error().text));
     std::set<std::pair<std::string, std::uint32_t>> written;
+    auto unclaimed = is_first_run_ ? *used : partition_map();
     for (const auto& [name, ledger] : *ledgers) {
         if (name == setup_.component->state_name()) continue;
-        for (const auto& each : ledger.routes(true))
+        for (const auto& each : ledger.routes(true)) {
             written.emplace(each.topic, each.table);
+            unclaimed.erase(each.topic);
+        }
+    }
+    // A source whose records no ledger accounts for has lost its positions.
+    constexpr std::size_t sampled_topics = 5;
+    for (const auto& each : unclaimed | std::views::take(sampled_topics)) {
+        const auto is_orphaned = ends_with_captured_row(each);
+        if (!is_orphaned) return std::unexpected(is_orphaned.error());
+        if (*is_orphaned) core::add_topic(interrupted, each.first);
     }
     for (const auto& each : found.unknown) {
         if (each.table != 0 && written.contains({each.topic, each.table}))
             core::add_topic(interrupted, each.topic);
     }
-    const auto stale = std::ranges::find_first_of(*used, interrupted);
-    if (stale != used->end()) {
+    const auto stale = std::ranges::find_first_of(interrupted, std::views::keys(*used));
+    if (stale != interrupted.end()) {
         ledger_.set_inherited_topic(*stale);
         return {};
     }
     base::log_warn(
         "{}: the topic {} already has records. If they are of the same table, and rows were "
         "deleted while nothing captured it, run `weir reset {}`",
-        task_name(setup_), used->front(), setup_.component->name);
+        task_name(setup_), used->begin()->first, setup_.component->name);
     return {};
 }
 
@@ -194,11 +224,11 @@ void captured_topics::describe_problem() {
             "truncated it; once that source streams, run `weir snapshot {1} TABLE...` with all "
             "tables of the topic",
             lost, source.name, erased_by);
-    } else if (!lost.empty()) {
+    } else if (!lost.empty() && ledger_.inherited_topic().empty()) {
         problem_ = fmt::format(
             "the topic {0} lacks the rows of its table, because it was deleted or `smt` has "
-            "changed; "
-            "run `weir reset {1}`, or `weir snapshot {1} TABLE` for that table alone. If the table "
+            "changed; run `weir reset {1}`, or `weir snapshot {1} TABLE` for that table alone. If "
+            "the table "
             "is gone, restart the source",
             lost, source.name);
     } else if (!ledger_.inherited_topic().empty()) {
@@ -210,7 +240,7 @@ void captured_topics::describe_problem() {
             ledger_.inherited_topic(),
             drops_truncates(source) ? "stop the source, delete its topics and " : "", source.name);
     } else {
-        problem_ = stale_reader_;
+        problem_ = truncates_.problem().empty() ? stale_reader_ : truncates_.problem();
     }
 }
 
@@ -270,6 +300,17 @@ void captured_topics::list_unwrapped_changes(const weir_batch& batch) {
     cuts_.set_unwrapped(std::move(all));
 }
 
+void captured_topics::take_load_details(const base::json::value& details) {
+    partial_ = names_in(details["partial"]);
+    unfinished_ = names_in(details["unfinished"]);
+    core::topic_list routed;
+    for (const auto& each : unfinished_) {
+        const auto name = data::text_of(each);
+        add_routed({&name, 1}, routed);
+    }
+    cuts_.set_unfinished(std::move(routed));
+}
+
 write_result captured_topics::take(const weir_batch& batch) {
     if ((batch.loading == nullptr && batch.loading_count > 0) ||
         (batch.topics == nullptr && batch.topic_count > 0)) {
@@ -294,16 +335,24 @@ write_result captured_topics::take(const weir_batch& batch) {
         add_routed(loading, routed);
         cuts_.set_loading(std::move(routed));
     }
-    const bool had_details = std::exchange(has_details_, details.is_object());
-    if (!is_other && batch.topic_count == 0 && !has_details_ && !had_details) return {};
-    const bool has_other_loads = ledger_.set_loading(whole_loads(loading_, details));
+    if (!is_other && batch.topic_count == 0 && !details.is_object()) return {};
+    if (details.is_object()) take_load_details(details);
+    // Only a load of all rows replaces those that a topic has lost.
+    auto whole = loading_;
+    for (const auto& each : partial_)
+        std::erase(whole, each);
+    const bool has_other_loads = ledger_.set_loading({.loading = whole,
+                                                      .unfinished = unfinished_,
+                                                      .now_ms = base::wall_ms(),
+                                                      .partial = partial_});
+    truncates_.take(details["truncated"]);
     if (!is_other && batch.topic_count == 0 && !has_other_loads) return {};
     if (batch.topic_count > 0 && !std::exchange(has_table_list_, true)) {
         ledger_.leave_others();
         if (auto found = find_inherited(arrived); !found) return found;
     }
     describe_problem();
-    question_.reset();  // its answer may be older than the load
+    question_.cancel();  // its answer may be older than the load
     check_at_ms_ = 0;
     return {};
 }

@@ -8,6 +8,8 @@
 #include "connect/worker/core/table_topics.hpp"
 #include "connect/worker/cut_writer.hpp"
 #include "connect/worker/record_encoder.hpp"
+#include "connect/worker/topic_ids.hpp"
+#include "connect/worker/truncate_watch.hpp"
 
 namespace weir::connect::worker {
 
@@ -19,7 +21,7 @@ class captured_topics {
   public:
     // All arguments outlive it.
     captured_topics(const task_setup& setup, record_encoder& encoder, cut_writer& cuts)
-        : setup_(setup), encoder_(encoder), cuts_(cuts) {}
+        : setup_(setup), encoder_(encoder), cuts_(cuts), truncates_(setup, ledger_) {}
 
     // Removes its own position, which the connector does not know.
     void take_position(stores::positions& stored);
@@ -44,25 +46,28 @@ class captured_topics {
     void list_unwrapped_changes(const weir_batch& batch);
     void check_ids();
     void find_stale_reader(const std::vector<std::string>& written);
-    std::expected<core::topic_list, run_end> with_records(const core::topic_list& topics) const;
+    // For each of the topics that has records, a partition that has some.
+    using partition_map = std::map<std::string, std::int32_t>;
+    std::expected<partition_map, run_end> with_records(const core::topic_list& topics) const;
+    std::expected<bool, run_end> ends_with_captured_row(
+        const core::partition_name& partition) const;
+    void take_load_details(const base::json::value& details);
     write_result find_inherited(const suspects& found);
     void describe_problem();
-
-    struct id_question {
-        core::table_topics::id_map ids;  // empty after an error
-        std::atomic<bool> is_answered = false;
-    };
 
     const task_setup& setup_;
     record_encoder& encoder_;
     cut_writer& cuts_;
-    core::topic_list loading_;  // as the connector lists them
+    // These three have the names that the connector gives.
+    core::topic_list loading_;
+    core::topic_list partial_;
+    core::topic_list unfinished_;
     core::topic_list wanted_;
     core::table_topics ledger_;
-    std::shared_ptr<id_question> question_;
+    truncate_watch truncates_;
+    side_question<topic_ids> question_;
     bool has_table_list_ = false;
     bool has_listed_changes_ = false;
-    bool has_details_ = false;  // the last batch had table details
     bool is_first_run_ = false;
     bool adopts_topics_ = false;  // the positions are imported, or of an earlier release
     std::int64_t check_at_ms_ = 0;

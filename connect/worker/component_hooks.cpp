@@ -5,6 +5,7 @@
 #include "base/scope_exit.hpp"
 #include "connect/kafka/builtin/admin.hpp"
 #include "connect/pipeline/difference.hpp"
+#include "connect/pipeline/mask_reach.hpp"
 #include "connect/sdk/host_settings.hpp"
 #include "connect/worker/cut_writer.hpp"
 #include "connect/worker/view_state.hpp"
@@ -57,10 +58,14 @@ call_end component_hooks::prepare(const task_setup& setup) {
     const auto key = stores::component_key(kind, setup.component->name);
     if (!begin_turn(setup, key)) return {};
     const base::scope_exit turn([&] { end_turn(setup, key); });
-    if (const auto before = store_.find(key)) {
-        auto why = pipeline::check_former_name(before->was, *setup.component);
-        if (!why.empty()) return {WEIR_FATAL, std::move(why)};
+    const auto before = store_.find(key);
+    auto why = before ? pipeline::check_former_name(before->was, *setup.component) : "";
+    if (why.empty()) {
+        const auto reached =
+            before && before->has_run() ? std::optional(before->masks) : std::nullopt;
+        why = pipeline::check_masks(reached, *setup.component);
     }
+    if (!why.empty()) return {WEIR_FATAL, std::move(why)};
     const bool is_transform = kind == pipeline::component_kind::transform;
     return is_transform ? switch_state(setup, key) : announce(setup, key);
 }
@@ -68,6 +73,7 @@ call_end component_hooks::prepare(const task_setup& setup) {
 call_end component_hooks::announce(const task_setup& setup, const std::string& key) {
     auto now = stores::seen_of(*setup.component);
     now.began_earlier = setup.origin.began_earlier;
+    now.masks = pipeline::reached_masks(*setup.component);
     const auto before = store_.find(key);
     if (before == now) return {};
     call_end end;

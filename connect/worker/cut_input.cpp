@@ -229,7 +229,8 @@ read_result cut_input::take_cut(const kafka::message& message) {
     core::take_changes(unwrapped_, record.writer, cut ? &cut->unwrapped : nullptr);
     if (cut) {
         std::erase_if(cut->ends, [this](const auto& each) { return !is_own(each.first); });
-        std::erase_if(cut->loading, [this](const auto& each) { return !is_input(each); });
+        for (auto* list : {&cut->loading, &cut->unfinished})
+            std::erase_if(*list, [this](const auto& each) { return !is_input(each); });
         note_tables(record.writer, *cut);
         record.content = std::move(*cut);
     } else if (cut.error() == core::cut_error::later_version) {

@@ -34,6 +34,14 @@ struct input_reports {
     std::int64_t at_ms = 0;
 };
 
+std::vector<weir_text> texts_of(const core::topic_list& topics) {
+    std::vector<weir_text> out;
+    out.reserve(topics.size());
+    for (const auto& each : topics)
+        out.push_back(data::text_of(each));
+    return out;
+}
+
 // The life of one task of the connector. What it has not committed when it ends is rolled back.
 class sink_session {
   public:
@@ -82,6 +90,7 @@ class sink_session {
             if (has_it && !step.is_divisible) break;
             core::raise_offsets(out.ends, step.ends);
             out.loading = step.loading;
+            out.unfinished = step.unfinished;
             if (!has_it) continue;
             out.ends[partition] = offset;
             out.is_divisible = steps_.size() == 1;
@@ -165,7 +174,7 @@ class sink_session {
         advanced_at_ms_ = base::steady_ms();
         if (steps_.empty()) began_at_ms_ = advanced_at_ms_;
         if (stored_.empty()) stored_ = input_.positions();
-        loading_ = step.loading;
+        last_ = {.loading = step.loading, .unfinished = step.unfinished};
         steps_.push_back(std::move(step));
         return {};
     }
@@ -173,7 +182,8 @@ class sink_session {
     // Positions also pass transaction markers, and new partitions appear without records.
     bool has_idle_progress() const {
         const auto offset = &weir_partition::offset;
-        return loading_ && !std::ranges::equal(input_.positions(), stored_, {}, offset, offset);
+        return last_.loading &&
+               !std::ranges::equal(input_.positions(), stored_, {}, offset, offset);
     }
 
     // Whether the record that was last decoded changes a row of a captured table or of a view.
@@ -257,10 +267,10 @@ class sink_session {
         return settled;
     }
 
-    // Whether `loading_` can be trusted, which it cannot before a source has written its first cut.
+    // The list of loading topics means nothing before a source has written its first cut.
     bool has_input_begun(std::span<const weir_partition> positions) {
         auto& cuts = input_.cuts();
-        if (!loading_->empty() || setup_.component->tasks > 1) return true;
+        if (!last_.loading->empty() || setup_.component->tasks > 1) return true;
         if (std::ranges::any_of(positions, [](const auto& each) { return each.offset > 0; }))
             return true;
         if (positions.empty() || cuts.is_catching_up() || cuts.next_step() != nullptr) return false;
@@ -278,15 +288,16 @@ class sink_session {
             return std::unexpected(may_heal("cannot write dead letters: " + durable.error().text));
         auto positions = input_.positions();
         has_begun_ = has_begun_ || has_input_begun(positions);
-        std::vector<weir_text> loading;
-        for (const auto& each : has_begun_ ? *loading_ : setup_.component->from)
-            loading.push_back(data::text_of(each));
+        const auto loading = texts_of(has_begun_ ? *last_.loading : setup_.component->from);
+        const auto unfinished = texts_of(*last_.unfinished);
         const auto began = std::chrono::steady_clock::now();
         auto done = result_of(plugin_.commit({.size = sizeof(weir_cut),
                                               .partitions = positions.data(),
                                               .partition_count = positions.size(),
                                               .loading = loading.data(),
-                                              .loading_count = loading.size()}));
+                                              .loading_count = loading.size(),
+                                              .unfinished = unfinished.data(),
+                                              .unfinished_count = unfinished.size()}));
         add(done ? metrics_.commits : metrics_.commit_failures);
         if (!done) return done;
         add(metrics_.commit_us, microseconds_since(began));
@@ -323,8 +334,8 @@ class sink_session {
     input_reports reports_;
     core::record_batch batch_;
     std::size_t wished_bytes_max_ = SIZE_MAX;
-    std::vector<core::input_step> steps_;              // begun since the last commit
-    std::shared_ptr<const core::topic_list> loading_;  // null before the first step
+    std::vector<core::input_step> steps_;  // begun since the last commit
+    core::input_step last_;                // only its lists, which are null before the first step
     std::vector<weir_partition> stored_;
     std::optional<core::next_offset> bad_record_;
     std::size_t begun_count_ = 0;

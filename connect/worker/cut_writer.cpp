@@ -74,6 +74,11 @@ void cut_writer::set_loading(core::topic_list topics) {
     cut_.loading = std::move(topics);
 }
 
+void cut_writer::set_unfinished(core::topic_list topics) {
+    has_changed_ |= topics != cut_.unfinished;
+    cut_.unfinished = std::move(topics);
+}
+
 void cut_writer::add_table(std::string_view topic) {
     core::add_topic(cut_.tables, topic);
     has_changed_ = true;

@@ -22,6 +22,7 @@ class cut_writer {
     }
 
     void set_loading(core::topic_list topics);
+    void set_unfinished(core::topic_list topics);
     void add_table(std::string_view topic);
     void set_unwrapped(core::unwrapped_changes changes);
     bool has_loading() const { return has_loading_; }

@@ -3,8 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
 
+#include "base/crc32c.hpp"
 #include "base/log.hpp"
+#include "base/time/clock.hpp"
 #include "connect/worker/group_offsets.hpp"
 #include "connect/worker/row_replay.hpp"
 #include "connect/worker/sink_reader.hpp"
@@ -17,6 +20,10 @@ namespace weir::connect::worker {
 namespace {
 
 using offset_list = std::vector<kafka::group_offset>;
+
+constexpr std::int64_t id_check_interval_ms = 5000;
+// A broker that has just started may not know a topic yet, so one answer without it is no proof.
+constexpr milliseconds metadata_lag_max{1000};
 
 bool has_admin(const task_setup& setup) {
     return kafka::builtin::supports_admin(setup.options->client_settings);
@@ -36,35 +43,75 @@ bool is_lasting(const run_end& failure) {
     return failure.is_denied || failure.how == core::end_kind::cannot_heal;
 }
 
-// The topics and the encoding of the results count as part of the SQL.
-std::string stamp_of(const pipeline::component& transform) {
+// All are 0 if the cluster does not tell.
+std::expected<topic_ids, run_end> read_ids(const task_setup& setup,
+                                           const std::vector<std::string>& topics) {
+    std::vector<weir_partition> found;
+    found.reserve(topics.size());
+    for (const auto& each : topics)
+        found.push_back({.topic = data::text_of(each)});
+    if (auto set = found.empty() ? read_result() : set_topic_ids(setup, found); !set)
+        return std::unexpected(set.error());
+    topic_ids out;
+    for (const auto& each : found)
+        out.emplace(data::view(each.topic), each.topic_id);
+    return out;
+}
+
+bool has_missing(const topic_ids& ids) {
+    return std::ranges::any_of(ids, [](const auto& each) { return each.second == 0; });
+}
+
+std::expected<topic_ids, run_end> read_output_ids(const task_setup& setup) {
+    std::vector<std::string> topics;
+    for (const auto& each : setup.component->routes) {
+        if (!each.to.empty()) topics.push_back(each.to);
+    }
+    return read_ids(setup, topics);
+}
+
+// The topics and the encoding of the results count as part of the SQL, so a deleted output is an
+// edit too.
+std::string stamp_of(const pipeline::component& transform, const topic_ids& outputs) {
     const auto& stream = transform.stream;
     auto text = fmt::format("{} {} {}", std::to_underlying(stream.format), stream.writes_avro_keys,
                             stream.writes_avro_values);
     for (const auto& each : transform.routes)
         text += fmt::format(" \"{}\"", each.to);
-    return core::stamp_of_sql(text + ";" + stream.sql);
+    auto out = core::stamp_of_sql(text + ";" + stream.sql);
+    if (has_missing(outputs)) return out;
+    const auto ids = fmt::to_string(fmt::join(std::views::values(outputs), ","));
+    return out + fmt::format("/{:08x}", base::crc32c(base::as_bytes(ids)));
 }
 
-core::sql_history history_of(const task_setup& setup, const offset_list& offsets) {
+core::sql_history history_of(const task_setup& setup, const offset_list& offsets,
+                             std::string_view own_stamp) {
     std::vector<core::stamped_offset> stamps;
     stamps.reserve(offsets.size());
     for (const auto& each : offsets)
         stamps.push_back({each.offset, core::stamp_in(each.metadata),
                           is_subscribed(each.topic, *setup.component)});
-    return core::history_of(stamps, stamp_of(*setup.component));
+    return core::history_of(stamps, own_stamp);
+}
+
+// Without offsets, rows whose keys the input lacks may be those of a deleted input topic. Offsets
+// of a tool or an earlier release show that the input is still the same.
+row_replay::claim claim_of(core::sql_history history, const offset_list& offsets) {
+    using enum row_replay::claim;
+    if (history == core::sql_history::edited) return all_rows;
+    const bool is_adopted = std::ranges::any_of(offsets, [](const auto& each) {
+        return each.offset >= 0 && core::stamp_in(each.metadata).empty();
+    });
+    return history == core::sql_history::same || is_adopted ? own_keys : all_if_input_is_whole;
 }
 
 // True also if the cluster does not tell.
 std::expected<bool, run_end> any_may_exist(const task_setup& setup,
                                            const std::vector<std::string>& topics) {
     if (topics.empty() || !has_admin(setup)) return !topics.empty();
-    std::vector<weir_partition> ids;
-    ids.reserve(topics.size());
-    for (const auto& each : topics)
-        ids.push_back({.topic = data::text_of(each)});
-    if (auto set = set_topic_ids(setup, ids); !set) return std::unexpected(set.error());
-    return std::ranges::any_of(ids, [](const auto& each) { return each.topic_id != 0; });
+    const auto ids = read_ids(setup, topics);
+    if (!ids) return std::unexpected(ids.error());
+    return std::ranges::any_of(*ids, [](const auto& each) { return each.second != 0; });
 }
 
 // A new transform cannot tell its rows from those of another component.
@@ -86,8 +133,9 @@ std::string remedy(const task_setup& setup, const row_replay& replay) {
         count > 0 && out.empty() && replay.shortened_table().empty()) {
         out = fmt::format(
             "{} of these rows have keys that the input lacks, so if another program or pipeline "
-            "writes them, set another `to`; then ",
-            count);
+            "writes them, set another `to`{}; then ",
+            count,
+            replay.is_edited() ? "" : " (or keep them: stop it and set its offsets by REST)");
     }
     if (!setup.component->from_beginning) out += "set start = \"beginning\"; then ";
     if (const auto& table = replay.shortened_table(); !table.empty())
@@ -102,32 +150,96 @@ std::string remedy(const task_setup& setup, const row_replay& replay) {
 // Empty if the outputs agree with the SQL.
 std::string finding(const task_setup& setup, const row_replay& replay, bool is_edited) {
     if (is_edited && !replay.shortened_table().empty())
-        return "the transform was edited, and the output may have rows of the former SQL or lack "
-               "rows of "
-               "this one; retention has removed the records that would show it";
+        return "the transform was edited or one of its topics was deleted, and the output may have "
+               "rows of the former SQL or lack rows of this one; retention has removed the records "
+               "that would show it";
     auto found = replay.differences();
     if (!setup.component->from_beginning) found.missing = 0;
     if (found == core::row_comparison::differences()) return {};
+    if (found.surplus == 0 && found.changed == 0)
+        return fmt::format("the output lacks {} rows that this SQL computes", found.missing);
     return fmt::format(
         "the output has rows of former SQL{}: {} that this SQL leaves out and {} with other "
         "values, and it lacks {}",
-        replay.shared_output().empty() ? "" : " or of another component", found.surplus,
-        found.changed, found.missing);
+        !replay.shared_output().empty() ? " or of another component"
+        : is_edited                     ? ""
+                                        : " or of a deleted input",
+        found.surplus, found.changed, found.missing);
 }
 
 }  // namespace
 
-former_rows::former_rows(const task_setup& setup)
-    : setup_(setup), own_stamp_(stamp_of(*setup.component)) {}
+read_result former_rows::note_outputs() {
+    if (!own_stamp_.empty() && !has_missing(output_ids_)) return {};
+    auto ids = read_output_ids(setup_);
+    if (!ids) return std::unexpected(ids.error());
+    output_ids_ = std::move(*ids);
+    own_stamp_ = stamp_of(*setup_.component, output_ids_);
+    return {};
+}
+
+// A missing topic counts from the second answer on.
+std::string former_rows::find_deleted_output(const topic_ids& now) {
+    std::string out;
+    const auto was_missing = std::exchange(missing_output_, {});
+    for (const auto& [topic, id] : now) {
+        if (id == 0) missing_output_ = topic;
+        auto& known = output_ids_[topic];
+        if (id == known || (id == 0 && topic != was_missing)) continue;
+        if (std::exchange(known, id) != 0) out = topic;
+    }
+    return out;
+}
+
+read_result former_rows::watch_outputs() {
+    if (const auto answer = question_.take()) {
+        if (const auto deleted = find_deleted_output(*answer); !deleted.empty()) {
+            row_replay replay(setup_, row_replay::claim::own_keys);
+            if (!replay.open() || replay.has_tables())
+                return std::unexpected(may_heal("the output " + deleted + " was deleted"));
+        }
+        own_stamp_ = stamp_of(*setup_.component, output_ids_);
+    }
+    if (question_.is_open() || base::steady_ms() < ask_at_ms_) return {};
+    ask_at_ms_ = base::steady_ms() + id_check_interval_ms;
+    const auto topics = std::views::keys(output_ids_);
+    ask_for_ids(setup_, {topics.begin(), topics.end()}, question_);
+    return {};
+}
+
+read_result former_rows::check_offset(const core::partition_name& from, std::int64_t offset) const {
+    if (std::max<std::int64_t>(offset, 0) >= core::offset_in(committed_, from)) return {};
+    setup_.history->has_lost_input = true;
+    return std::unexpected(may_heal(from.first + " was deleted and created again; restarting"));
+}
+
+void former_rows::note_committed(const std::vector<kafka::group_offset>& offsets) {
+    for (const auto& each : offsets)
+        committed_[{each.topic, each.partition}] = each.offset;
+}
 
 read_result former_rows::check() {
     const auto offsets = read_group(setup_);
     if (!offsets) return std::unexpected(may_heal(offsets_problem(setup_, offsets.error())));
-    history_ = history_of(setup_, *offsets);
+    if (auto noted = note_outputs(); !noted) return noted;
+    history_ = history_of(setup_, *offsets, own_stamp_);
+    if (history_ == core::sql_history::edited && has_missing(output_ids_) && has_admin(setup_)) {
+        setup_.control->wait(metadata_lag_max);
+        if (auto noted = note_outputs(); !noted) return noted;
+        history_ = history_of(setup_, *offsets, own_stamp_);
+    }
+    // The offsets of a recreated topic may have outlived it.
+    if (!std::exchange(setup_.history->has_lost_input, false)) {
+        note_committed(*offsets);
+    } else if (history_ == core::sql_history::same) {
+        history_ = core::sql_history::unstarted;
+    }
+    ask_at_ms_ = base::steady_ms() + id_check_interval_ms;
     for (const auto& each : *offsets)
         checked_[{each.topic, each.partition}] = each;
     auto done = find_view_rows();
-    if (done && problem_.empty() && history_ != core::sql_history::same) done = compare_rows();
+    if (done && problem_.empty() && history_ != core::sql_history::same)
+        done = compare_rows(*offsets);
     is_mixed_ = !problem_.empty();
     if (is_mixed_) base::log_warn("{}: {}", task_name(setup_), problem_);
     return done;
@@ -146,7 +258,7 @@ read_result former_rows::find_view_rows() {
     return {};
 }
 
-read_result former_rows::compare_rows() {
+read_result former_rows::compare_rows(const offset_list& offsets) {
     const bool is_edited = history_ == core::sql_history::edited;
     if (!is_edited) {
         if (!setup_.component->from_beginning || !shared_outputs_of(setup_).empty()) return {};
@@ -157,9 +269,12 @@ read_result former_rows::compare_rows() {
     core::partition_offsets consumed;
     for (const auto& [name, each] : checked_)
         core::raise_offset(consumed, name, each.offset);
-    row_replay replay(setup_, is_edited);
+    row_replay replay(setup_, claim_of(history_, offsets));
     auto done = replay.open();
-    if (done && !replay.has_tables()) return {};
+    if (done && !replay.has_tables()) {
+        awaits_input_ = replay.lacks_input().value_or(false);
+        return {};
+    }
     if (done) done = replay.compare(consumed);
     if (done) {
         const auto found = finding(setup_, replay, is_edited);
@@ -170,16 +285,18 @@ read_result former_rows::compare_rows() {
     if (is_edited && replay.has_tables())
         problem_ = fmt::format(
             "the transform was edited, and the output cannot be checked for rows of the former "
-            "SQL: {}; "
-            "{}, and restart the task",
+            "SQL: {}; {}, and restart the task",
             done.error().reason,
             done.error().is_denied ? "grant Read on the output" : "repair that");
     return {};
 }
 
 read_result former_rows::confirm(const std::vector<kafka::group_offset>& assigned) const {
-    if (!has_passed_edit()) return {};
+    if (awaits_input_ && !assigned.empty())
+        return std::unexpected(may_heal("its input exists again; restarting to compare the rows"));
     for (const auto& each : assigned) {
+        if (auto kept = check_offset({each.topic, each.partition}, each.offset); !kept) return kept;
+        if (!has_passed_edit()) continue;
         const auto stamp = core::stamp_in(each.metadata);
         if (stamp.empty() || stamp == own_stamp_) continue;
         const auto known = checked_.find({each.topic, each.partition});
@@ -204,8 +321,11 @@ void former_rows::stamp(std::vector<kafka::group_offset>& offsets) const {
 read_result delete_former_rows(const task_setup& setup, row_replay::deadline until) {
     const auto offsets = read_group(setup);
     if (!offsets) return std::unexpected(may_heal(offsets_problem(setup, offsets.error())));
-    const bool is_edited = history_of(setup, *offsets) == core::sql_history::edited;
-    row_replay replay(setup, is_edited, until);
+    const auto outputs = read_output_ids(setup);
+    if (!outputs) return std::unexpected(outputs.error());
+    const auto history = history_of(setup, *offsets, stamp_of(*setup.component, *outputs));
+    const bool is_edited = history == core::sql_history::edited;
+    row_replay replay(setup, claim_of(history, *offsets), until);
     auto done = replay.open();
     if (done && replay.has_tables()) done = replay.compare(std::nullopt);
     if (!done) return is_edited || !is_lasting(done.error()) ? done : read_result();

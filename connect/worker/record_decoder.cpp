@@ -8,6 +8,7 @@
 #include "connect/data/generated_key.hpp"
 #include "connect/data/reload_headers.hpp"
 #include "connect/data/row_form.hpp"
+#include "connect/pipeline/step_facts.hpp"
 #include "connect/worker/plugin_task.hpp"
 #include "connect/worker/registry_wait.hpp"
 
@@ -39,18 +40,9 @@ bool changes_a_row(const weir_value& event) {
 
 bool is_of_view(std::span<const data::record_header> types_headers) {
     return std::ranges::any_of(types_headers, [](const data::record_header& each) {
-        using enum data::record_role;
         const auto role = data::role_in(each.value.value_or(""));
-        return role == insert || role == upsert || role == removal;
+        return role && data::is_view_role(*role);
     });
-}
-
-// The event of a TRUNCATE statement has a transaction.
-bool begins_snapshot(const weir_value& event) {
-    if (operation_of(event) != "t") return false;
-    const auto* source = data::find_field(event, "source");
-    const auto* transaction = source == nullptr ? nullptr : data::find_field(*source, "txId");
-    return transaction != nullptr && data::is_null(*transaction);
 }
 
 // Rows are made from bytes, so that numbers keep their digits.
@@ -238,7 +230,8 @@ record_decoder::decoded record_decoder::transformed(const kafka::message& from,
     auto kept = is_definition_event(from) ? tools_.transform->route(record, memory_)
                                           : tools_.transform->apply(record, memory_);
     // An empty record tells the sink that a new snapshot replaces its rows.
-    const bool drops_reload = kept && !*kept && announces_reloads_ && begins_snapshot(*original);
+    const bool drops_reload = kept && !*kept && announces_reloads_ &&
+                              operation_of(*original) == "t" && data::begins_snapshot(*original);
     if (drops_reload) {
         record = unchanged;
         record.value.count = 0;  // so that only routers act on it
@@ -250,9 +243,12 @@ record_decoder::decoded record_decoder::transformed(const kafka::message& from,
     has_transformed_change_ = changes_a_row(*original) || is_of_view(types_headers_);
     if (!*kept) return std::nullopt;
     if (drops_reload) {
+        const bool are_rows_spread =
+            from.offset > 0 &&
+            std::ranges::any_of(setup_.component->smt, pipeline::routes_by_content);
+        const auto topic = are_rows_spread ? data::any_topic : data::view(record.topic);
         const auto headers = memory_.take_array<weir_header>(1);
-        headers[0] = {data::text_of(data::first_row_header),
-                      data::make_text(WEIR_STRING, data::view(record.topic))};
+        headers[0] = {data::text_of(data::first_row_header), data::make_text(WEIR_STRING, topic)};
         record.headers = headers.data();
         record.header_count = 1;
         record.key = key_.rows.convert({}, memory_);

@@ -19,6 +19,7 @@ namespace {
 
 constexpr std::string_view cleared_prefix = "cleared ";
 constexpr std::string_view remains_prefix = "remains ";
+constexpr std::string_view lacks_word = " lacks";
 // Well below the timeouts of a transaction and of the group's session.
 constexpr std::int64_t commit_interval_ms = 1000;
 
@@ -101,6 +102,10 @@ read_result replaced_rows::load(const group_reader::partitions& assigned) {
     for (const auto& each : *found) {
         auto& into = notes_[{each.topic, each.partition}];
         const std::string_view text = each.metadata;
+        const bool still_lacks = text.contains(lacks_word) && !former_.has_passed_edit() &&
+                                 !setup_.component->stream.missing_is_null;
+        if (still_lacks && !transform_->lost_columns())
+            lost_column_ = "the next row will show which";
         into.has_remains = text.starts_with(remains_prefix);
         if (each.offset < 0) into.cleared_offset = -1;
         if (!into.has_remains && !text.starts_with(cleared_prefix)) continue;
@@ -121,6 +126,21 @@ void replaced_rows::note_read(const core::partition_name& from, std::int64_t off
     if (cleared < 0 || offset < cleared) cleared = offset;
 }
 
+void replaced_rows::follow_columns() {
+    const auto lost = transform_ != nullptr ? transform_->lost_columns() : std::nullopt;
+    if (!lost) return;
+    // Several statements may write rows of different shapes to one topic, but a view has one.
+    const auto is_of_view = [this](const data::row_retractor::lost_column& each) {
+        const auto& ask = setup_.options->users_of;
+        return ask && ask(setup_.component->name, each.topic).has_stateful_writer;
+    };
+    const auto found = std::ranges::find_if(*lost, is_of_view);
+    const auto now = found == lost->end() ? "" : found->reason;
+    if (now == lost_column_) return;
+    lost_column_ = now;
+    report();
+}
+
 void replaced_rows::stamp(std::vector<kafka::group_offset>& offsets) const {
     for (auto& each : offsets) {
         const auto found = notes_.find({each.topic, each.partition});
@@ -129,6 +149,7 @@ void replaced_rows::stamp(std::vector<kafka::group_offset>& offsets) const {
         each.metadata =
             fmt::format("{}{}{}", has_remains ? remains_prefix : cleared_prefix,
                         std::max<std::int64_t>(cleared_offset, 0), outputs_word(*setup_.component));
+        if (!lost_column_.empty()) each.metadata += lacks_word;
     }
     former_.stamp(offsets);
 }
@@ -197,6 +218,12 @@ write_result replaced_rows::commit(const kafka::message& truncate,
 }
 
 void replaced_rows::report() const {
+    if (!lost_column_.empty() && former_.problem().empty()) {
+        return setup_.control->set_partial_trouble(fmt::format(
+            "the latest rows of its input lack a column that the SQL reads, so it counts as null "
+            "({}); undo the edit that has removed it, or set missing_columns = \"null\"",
+            lost_column_));
+    }
     const auto found =
         std::ranges::find_if(notes_, [](const auto& each) { return each.second.has_remains; });
     // In a topic that is not compacted, the remaining rows expire.

@@ -26,6 +26,8 @@ class replaced_rows {
     bool take_truncate() { return transform_ != nullptr && transform_->take_snapshot_truncate(); }
     // Commits several times, at the offset of the truncate. All earlier offsets must be committed.
     write_result remove(const kafka::message& truncate, const kafka::membership& member);
+    // After a batch: reports a column that the SQL reads and its input has lost.
+    void follow_columns();
     // Sets the metadata of offsets that are about to be committed.
     void stamp(std::vector<kafka::group_offset>& offsets) const;
 
@@ -46,6 +48,7 @@ class replaced_rows {
     transform_output& output_;
     topic_writer& writer_;
     std::map<core::partition_name, note> notes_;
+    std::string lost_column_;  // the cause; empty if there is none
 };
 
 }  // namespace weir::connect::worker

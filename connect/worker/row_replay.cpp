@@ -44,9 +44,9 @@ write_result send_tombstone(const task_setup& setup, const kafka::message& row,
 
 }  // namespace
 
-row_replay::row_replay(const task_setup& setup, bool is_edited, deadline until)
+row_replay::row_replay(const task_setup& setup, claim rows, deadline until)
     : setup_(setup),
-      is_edited_(is_edited),
+      claim_(rows),
       until_(until),
       avro_(setup),
       cluster_(setup, {}),
@@ -135,6 +135,19 @@ read_result row_replay::open() {
     return {};
 }
 
+std::expected<bool, run_end> row_replay::lacks_input() {
+    const auto is_input = [&](const auto& each) {
+        return is_subscribed(each.name, *setup_.component);
+    };
+    if (std::ranges::any_of(topics_, is_input)) return false;
+    for (const auto& each : setup_.component->routes) {
+        const auto found = has_changes(each.to);
+        if (!found) return std::unexpected(found.error());
+        if (found->value_or(false)) return true;
+    }
+    return false;
+}
+
 // Without an origin, the record is not consumed yet.
 void row_replay::take_results(std::optional<std::uint32_t> origin) {
     for (const auto& each : results_) {
@@ -185,12 +198,14 @@ read_result row_replay::read_output(const core::partition_name& partition) {
     const auto& topic = partition.first;
     const bool is_own =
         names_output(*setup_.component, topic) && std::ranges::count(shared_, topic) == 0;
-    const auto claim = is_edited_ && is_own ? always : if_input_has_key;
+    const bool claims_all =
+        is_edited() || (claim_ == claim::all_if_input_is_whole && shortened_table_.empty());
+    const auto of_views = claims_all && is_own ? always : if_input_has_key;
     return scan({partition}, [&](const kafka::message& message) {
         const auto key = kafka::optional_text(message.key);
         if (!is_row_key(key)) return true;
         rows_.add_published({topic, *key, kafka::optional_text(message.value)},
-                            message.value && is_change(message) ? claim : never);
+                            message.value && is_change(message) ? of_views : never);
         return true;
     });
 }

@@ -16,14 +16,21 @@ class row_replay {
   public:
     using deadline = std::chrono::steady_clock::time_point;
 
-    // After an edit, the transform claims all rows that a view has written to its own outputs.
-    // Otherwise it claims only those with the key of an input row.
+    // Which rows of views in the transform's own outputs count as its rows.
+    enum class claim : std::uint8_t {
+        own_keys,  // those with the key of an input row
+        all_if_input_is_whole,
+        all_rows  // after an edit
+    };
     // After `until`, all functions fail.
-    row_replay(const task_setup& setup, bool is_edited, deadline until = deadline::max());
+    row_replay(const task_setup& setup, claim rows, deadline until = deadline::max());
 
+    bool is_edited() const { return claim_ == claim::all_rows; }
     // Finds the tables, and the outputs that have only their rows.
     read_result open();
     bool has_tables() const { return !tables_.empty(); }
+    // Whether no input topic exists, although an output has rows.
+    std::expected<bool, run_end> lacks_input();
     // Only the records below `consumed` count; without it, all do. Other tasks may run meanwhile.
     read_result compare(const std::optional<core::partition_offsets>& consumed);
 
@@ -51,7 +58,7 @@ class row_replay {
     read_result read_output(const core::partition_name& partition);
 
     const task_setup& setup_;
-    bool is_edited_;
+    claim claim_;
     deadline until_;
     transform_avro avro_;
     std::unique_ptr<data::stream_transform> transform_;

@@ -27,6 +27,13 @@ bool is_foreign(const kafka::group_offset& committed) {
     return committed.offset >= 0 && !core::is_mark(committed.metadata);
 }
 
+bool is_record_key(const std::vector<std::string>& fields, const weir_record& record) {
+    const auto& key = data::row_form(record.key).row();
+    return key.kind == WEIR_STRUCT && key.count == fields.size() &&
+           std::ranges::all_of(fields,
+                               [&](const auto& each) { return data::find_field(key, each); });
+}
+
 }  // namespace
 
 // In the order of `partitions`.
@@ -137,20 +144,26 @@ bool sink_group::has_missed_deletes(const weir_partition& stored, std::int64_t r
     return true;
 }
 
+sink_group::noted_topic& sink_group::topic_named(std::string_view name) {
+    const auto found = topics_.find(name);
+    if (found != topics_.end()) return found->second;
+    return topics_.emplace(name, noted_topic{filters_of(*setup_.component, name)}).first->second;
+}
+
 void sink_group::note_change(const kafka::message& message, const weir_record* decoded) {
     const auto& sink = *setup_.component;
-    auto found = topics_.find(message.topic);
-    if (found == topics_.end())
-        found = topics_.emplace(message.topic, noted_topic{filters_of(sink, message.topic)}).first;
-    auto& topic = found->second;
+    auto& topic = topic_named(message.topic);
     const auto op = decoded != nullptr ? data::row_form(decoded->value).op() : 0;
-    const bool is_filtered = decoded == nullptr || topic.filters.hides_values ||
-                             (only_updates_ && (op == 'c' || op == 'r'));
-    const bool adds_filters = is_filtered && !std::exchange(topic.has_filters, true);
     const bool adds_route = decoded != nullptr && !std::exchange(topic.has_route, true);
+    const auto& key_fields = topic.filters.key_fields;
+    const bool is_filtered =
+        decoded == nullptr || topic.filters.hides_values ||
+        (only_updates_ && (op == 'c' || op == 'r')) ||
+        (adds_route && !key_fields.empty() && !is_record_key(key_fields, *decoded));
+    const bool adds_filters = is_filtered && !std::exchange(topic.has_filters, true);
     if (!adds_filters && !adds_route) return;
-    for (auto at = clocks_.lower_bound({found->first, 0});
-         at != clocks_.end() && at->first.first == found->first; ++at) {
+    for (auto at = clocks_.lower_bound({std::string(message.topic), 0});
+         at != clocks_.end() && at->first.first == message.topic; ++at) {
         if (adds_filters) at->second.note_filtered(topic.filters.checksum);
         if (!adds_route) continue;
         const bool is_event = data::row_form(decoded->value).is_event();
@@ -163,11 +176,11 @@ void sink_group::note_change(const kafka::message& message, const weir_record* d
 void sink_group::report_edits(const core::partition_name& name) {
     const auto& sink = *setup_.component;
     const auto& note = clocks_[name].note();
-    if (note.filters != 0 && note.filters != filters_of(sink, name.first).checksum) {
+    if (note.filters != 0 && note.filters != topic_named(name.first).filters.checksum) {
         problem_ = fmt::format(
-            "its former `smt` or insert.mode has left out changes or values of {}, so the table "
-            "may "
-            "differ from what the present options give; run `weir reset {}`",
+            "its former `smt`, insert.mode or primary.key.fields has left out changes or values "
+            "of {}, so the table may differ from what the present options give; drop the "
+            "constraint of a former key, if there is one, and run `weir reset {}`",
             name.first, sink.name);
     } else if (note.is_rerouted) {
         problem_ = fmt::format(

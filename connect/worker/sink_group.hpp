@@ -44,6 +44,7 @@ class sink_group {
     bool has_members() const;
     read_result move_destination(const offset_list& moved);
     bool has_missed_deletes(const weir_partition& stored, std::int64_t retention_ms_min = 0);
+    noted_topic& topic_named(std::string_view name);
     void report_edits(const core::partition_name& name);
     void report_missed_deletes(const core::partition_name& name);
 

@@ -35,6 +35,7 @@ struct task_history {
     std::optional<core::partition_offsets> first_ends;
     core::partition_offsets first_topic_ids;  // of a transform's `first_ends`
     core::transaction_limit transactions;
+    bool has_lost_input = false;  // the last run of a stateless transform found a recreated topic
 };
 
 struct task_setup {

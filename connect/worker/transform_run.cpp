@@ -74,6 +74,7 @@ class transform_run {
             const kafka::record keyed{.topic = each.to, .key = base::bytes_view()};
             if (auto made = writer_.make_topic(keyed); !made) return made;
         }
+        if (auto noted = former_.note_outputs(); !noted) return noted;
         return reader_.open();
     }
 
@@ -91,6 +92,7 @@ class transform_run {
         if (auto done = process(); !done) return done;
         reader_.pass_ends();
         warnings_.log();
+        if (auto kept = former_.watch_outputs(); !kept) return kept;
         const auto age = clock::now() - committed_at_;
         const bool results_wait = writer_.in_transaction() && age >= commit_pace;
         const bool is_due = age >= component_.commit_interval || uncommitted_ >= limit;
@@ -126,6 +128,7 @@ class transform_run {
         if (auto sent = send(); !sent) return sent;
         metrics_.count_batch(messages_.size(), microseconds_since(began));
         warnings_.count(messages_.size());
+        replaced_.follow_columns();
         messages_.clear();
         if (!done) warnings_.log();
         return done;
@@ -136,7 +139,9 @@ class transform_run {
                              std::size_t end) {
         const auto wanted = reader_.progress().wanted_from(partition);
         if (!wanted) return {};
-        replaced_.note_read(partition, std::max(*wanted, messages_.at(begin).offset));
+        const auto first = std::max(*wanted, messages_.at(begin).offset);
+        if (auto kept = former_.check_offset(partition, first); !kept) return kept;
+        replaced_.note_read(partition, first);
         const auto now_ms = base::wall_ms();
         std::optional<std::int64_t> last;
         std::uint64_t count = 0;
@@ -196,6 +201,7 @@ class transform_run {
         }
         for (const auto& each : offsets)
             reader_.progress().committed({each.topic, each.partition}, each.offset);
+        former_.note_committed(offsets);
         reader_.count_lags();
         committed_at_ = clock::now();
         note_delay();

@@ -13,6 +13,7 @@
 #include "connect/data/stream_transform.hpp"
 #include "connect/data/transform.hpp"
 #include "connect/kafka/client.hpp"
+#include "connect/pipeline/topic_users.hpp"
 #include "connect/registry/directory.hpp"
 #include "connect/stores/declarations.hpp"
 
@@ -64,6 +65,9 @@ struct worker_options {
     std::function<std::string(const std::string& source, const std::vector<std::string>& abandoned,
                               const std::vector<std::string>& written)>
         stale_reader_of;
+    // What a task asks about the other users of a topic. Does not wait; may be empty.
+    std::function<pipeline::topic_users(const std::string& source, const std::string& topic)>
+        users_of;
     // Called when worker::take_changes() has news, from a thread of the worker that holds no lock.
     // It must not block; may be empty.
     std::function<void()> on_change;

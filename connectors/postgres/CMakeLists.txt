@@ -10,7 +10,8 @@ weir_connector(postgres
   sink/row_mapping.cpp sink/row_parameters.cpp sink/sink.cpp sink/table_set.cpp
   sink/table_writer.cpp sink/value_text.cpp source/events/encoding_repair.cpp
   source/events/event_writer.cpp source/events/record_key.cpp source/events/row_reader.cpp
-  source/events/source_block.cpp source/exact/exact_events.cpp source/pgoutput/decoder.cpp
+  source/events/source_block.cpp source/events/transaction_metadata.cpp
+  source/exact/exact_events.cpp source/pgoutput/decoder.cpp
   source/pgoutput/relation_cache.cpp source/rules/column_rules.cpp source/rules/hashing.cpp
   source/snapshot/backfill.cpp source/snapshot/block_queue.cpp source/snapshot/chunk_reader.cpp
   source/snapshot/copy_text.cpp source/snapshot/progress.cpp source/snapshot/reader.cpp

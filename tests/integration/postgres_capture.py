@@ -69,9 +69,11 @@ class Capture(Pipeline):
         tasks = self.status(name).get("tasks") or [{}]
         return tasks[0].get("trace", "") or self.status(name).get("connector", {}).get("trace", "")
 
-    def ask(self, method, path):
+    def ask(self, method, path, body=None):
         """A request that changes something; its status."""
-        request = urllib.request.Request(f"http://127.0.0.1:{self.http_port}{path}", method=method)
+        request = urllib.request.Request(
+            f"http://127.0.0.1:{self.http_port}{path}", body and json.dumps(body).encode(),
+            {"Content-Type": "application/json"}, method=method)
         with urllib.request.urlopen(request, timeout=20) as answer:
             return answer.status
 

@@ -5,7 +5,7 @@ import re
 
 from pipeline_process import weir
 from postgres_capture import component
-from sync_edits import PLAIN, await_idle_slots, problem, refused_reset, reset, stopped
+from sync_edits import PLAIN, await_idle_slots, effects, problem, refused_reset, reset, stopped
 from sync_pair import EVOLVING, full_scenario, main
 
 TABLES = """create table items(id int primary key, n int); insert into items values (1), (2), (3);
@@ -229,6 +229,124 @@ def later_repairs_do_not_hide_an_edit_of_exact_keys(sync):
     sync.apply("other", "insert into other values (3)")
     problem(sync, "shop", "record keys of public.items.*weir reset shop")
     reset_mends(sync)
+
+
+UNWRAP = {"transforms": "u", "transforms.u.type": "ExtractNewRecordState"}
+ROWS = {"table": "items", "from": ["*.public.items"], "insert.mode": "upsert"}
+MASK = {"transforms": "u,m", "transforms.m.type": "MaskField$Value", "transforms.m.fields": "n",
+        "transforms.m.replacement": "7", "transforms.m.predicate": "p", "predicates": "p",
+        "predicates.p.type": "TopicNameMatches", "predicates.p.pattern": "shop.public.items"}
+
+
+def start_rows(sync, source, sink=ROWS):
+    sync.source(TABLES + "update items set n = id")
+    sync.start(sink, PLAIN | source).expect("select id from items", 1, 2, 3)
+
+
+@full_scenario
+def removed_mask_step_is_a_problem_and_an_added_one_is_not(sync):
+    start_rows(sync, UNWRAP)
+    edit(sync, PLAIN | UNWRAP | MASK, ROWS)
+    sync.source("update items set n = 5 where id = 1")
+    sync.expect("select n from items", 7, 2, 3)
+    assert not sync.weir.trace("shop")
+    edit(sync, PLAIN | UNWRAP, ROWS)
+    problem(sync, "shop", "public.items lacks values.*former step.*weir reset shop")
+
+
+@full_scenario
+def dropped_deletes_are_a_problem_only_if_one_occurred(sync):
+    drops = UNWRAP | {"transforms.u.delete.tombstone.handling.mode": "drop"}
+    start_rows(sync, drops)
+    edit(sync, PLAIN | UNWRAP, ROWS)
+    sync.apply("items", "insert into items values (4, 4)")
+    assert not sync.weir.trace("shop")
+    edit(sync, PLAIN | drops, ROWS)
+    sync.source("delete from items where id = 1; insert into items values (5, 5)")
+    sync.expect("select id from items", 1, 2, 3, 4, 5)
+    edit(sync, PLAIN | UNWRAP, ROWS)
+    problem(sync, "shop", "public.items lacks the changes that `smt`")
+
+
+@full_scenario
+def another_salt_is_a_problem(sync):
+    hashed = PLAIN | {"columns.hash": ["public.items.n"]}
+    start_rows(sync, hashed | {"columns.hash_salt": "first"}, {})
+    edit(sync, hashed | {"columns.hash_salt": "second"})
+    problem(sync, "shop", "hidden them in another way.*weir reset shop")
+    reset(sync, "shop")
+    sync.source("insert into items values (4, 1)")
+    sync.expect("select count(*), count(distinct n) from items", (4, 3))
+    assert not sync.weir.trace("shop")
+
+
+def prefix_does_not_take_a_mask_off(sync, name):
+    def file(prefix, **more):
+        steps = {name: UNWRAP | MASK | more}
+        sink = ROWS | {"from": [f"{prefix}.public.items"]} | steps.get("copy", {})
+        return sync.components(sink, PLAIN | {"topic.prefix": prefix} | steps.get("shop", {}))
+    sync.source(TABLES + "update items set n = id")
+    sync.weir.write(file("shop"))
+    sync.weir.start()
+    sync.expect("select n from items", 7, 7, 7)
+    assert "refusal: the predicate" in effects(sync, file("next"))[name]
+    sync.reload(file("next"))
+    problem(sync, name, "only if they had another prefix")
+    sync.crash_weir()
+    problem(sync, name, "only if they had another prefix")
+    sync.source("insert into items values (4, 4)")
+    sync.reload(file("next", **{"predicates.p.pattern": "next.public.items"}))
+    sync.expect("select n from items", 7, 7, 7, 7)
+
+
+@full_scenario
+def prefix_does_not_take_off_the_mask_of_a_source(sync):
+    prefix_does_not_take_a_mask_off(sync, "shop")
+
+
+@full_scenario
+def prefix_does_not_take_off_the_mask_of_a_sink(sync):
+    prefix_does_not_take_a_mask_off(sync, "copy")
+
+
+@full_scenario
+def new_source_name_does_not_take_a_mask_off(sync):
+    start_rows(sync, UNWRAP | MASK)
+    renamed = component("source", "next", {"dsn": sync.source.dsn} | PLAIN | UNWRAP | MASK)
+    assert "refusal: the predicate" in effects(sync, renamed)["next"]
+    sync.reload(renamed)
+    problem(sync, "next", "only if they had another prefix")
+
+
+@full_scenario
+def other_topic_names_do_not_take_a_mask_off(sync):
+    start_rows(sync, UNWRAP | MASK)
+    edit(sync, PLAIN | UNWRAP | MASK | {"topic": "{prefix}.{table}"}, ROWS)
+    problem(sync, "shop", "matches shop.public.items but not shop.items")
+    edit(sync, PLAIN | UNWRAP | MASK, ROWS)
+    sync.source("insert into items values (4, 4)")
+    sync.expect("select n from items", 7, 7, 7, 7)
+
+
+@full_scenario
+def plan_says_that_snapshot_options_start_no_snapshot(sync):
+    start_rows(sync, {"snapshot.filter": {"public.items": "id < 9"}}, {})
+    assert "public.items that the former" in effects(sync, sync.components(source=PLAIN))["shop"]
+
+
+@full_scenario
+def sink_that_has_merged_rows_under_a_former_key_is_a_problem(sync):
+    def keyed(field):
+        return {"from": ["shop.public.items"], "primary.key.mode": "record_value",
+                "primary.key.fields": [field]}
+    sync.source(TABLES + "update items set n = id % 2; alter table items replica identity full")
+    sync.start(keyed("n"), PLAIN).expect("select id from items", 2, 3)
+    edit(sync, PLAIN, keyed("id"))
+    problem(sync, "copy", "primary.key.fields has left out.*weir reset copy")
+    sync.target("alter table items drop constraint items_pkey, add primary key (id)")
+    reset(sync, "copy")
+    sync.equal("items")
+    sync.until(lambda: not sync.weir.trace("copy"), "no problem")
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""Steps that the tests of edits, resets and losses share (sync_ownership_*_test.py)."""
+"""Steps that the tests of edits, resets and losses share (sync_ownership_*, sync_lost_rows)."""
 import contextlib
 import json
 import re
@@ -32,6 +32,11 @@ def reset(sync, name):
     done = weir("reset", name, "--file", sync.weir.file, "--yes")
     assert done.returncode == 0, done
     return done.stdout
+
+
+def snapshot(sync, source, *flags):
+    done = weir("snapshot", source, "public.items", "--file", sync.weir.file, *flags)
+    assert done.returncode == 0, done
 
 
 def effects(sync, text):

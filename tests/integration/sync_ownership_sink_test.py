@@ -7,7 +7,7 @@ from node import wait_for
 from pipeline_process import weir
 from postgres_capture import component
 from sync_edits import (ITEMS, PLAIN, TOPIC, await_idle_slots, other_database, problem, recovers,
-                        refused_reset, reset, start_items, stopped)
+                        refused_reset, reset, snapshot, start_items, stopped)
 from sync_pair import SECONDS, full_scenario, main, scenario
 
 
@@ -109,11 +109,6 @@ def return_to_a_table_is_a_problem_only_if_it_missed_changes(sync):
     problem(sync, "copy", "wrote to another table.*weir reset copy")
     reset(sync, "copy")
     recovers(sync, "copy")
-
-
-def snapshot(sync, source, *flags):
-    done = weir("snapshot", source, "public.items", "--file", sync.weir.file, *flags)
-    assert done.returncode == 0, done
 
 
 @full_scenario

@@ -1,8 +1,11 @@
 """Goal: after an edit of stateless SQL over a table, the output is right, or /health has a problem
 whose remedy makes it right. Method: edits of a running pipeline, compared with Postgres."""
+import subprocess
+
 from pipeline_process import weir
 from postgres_capture import component
-from sync_pair import full_scenario
+from sync_edits import stopped
+from sync_pair import SECONDS, full_scenario
 from views_pipeline import main, parse
 
 ITEMS = """create table items(id int primary key, n int, secret text);
@@ -164,7 +167,7 @@ def undone_edit_of_the_output(views):
     view = start(views, to="some")
     view.options["to"] = "other"
     views.run()
-    views.blocked(view, "it lacks 5")
+    views.blocked(view, "the output lacks 5 rows")
     views.source("delete from items where id = 1")
     with views.weir.reader(topics={"other"}, keep=False) as reader:
         views.until(reader.poll, "the delete goes to the other topic")
@@ -173,6 +176,108 @@ def undone_edit_of_the_output(views):
     views.blocked(view, "1 that this SQL leaves out")
     reset(views, "some")
     is_right(views, view)
+
+
+def delete_topic(views, topic):
+    with views.client() as client:
+        assert client.delete_topics([topic]) == {topic: 0}
+
+
+def published_ids(views):
+    done = subprocess.run(["kcat", "-q", "-b", views.weir.address, "-C", "-e", "-t", "some"],
+                          text=True, capture_output=True, timeout=SECONDS, check=False)
+    return sorted(parse(each)["id"] for each in done.stdout.splitlines() if each)
+
+
+def deleted_output_is_a_problem(views, is_running):
+    view = start(views)
+    views.weir.ask("PUT", "/connectors/some/" + ("resume" if is_running else "stop"))
+    views.until(lambda: (views.weir.state("some") == "RUNNING") == is_running, "the new state")
+    delete_topic(views, "some")
+    views.weir.ask("PUT", "/connectors/some/resume")
+    views.blocked(view, "the output.* lacks.*weir reset some")
+    views.weir.kill()
+    views.run()
+    views.blocked(view, "lacks 5 rows.*weir reset some")
+    reset(views, "some")
+    views.until(lambda: published_ids(views) == [1, 2, 3, 4, 5], "all rows")
+    assert not views.problems(view)
+
+
+@full_scenario
+def output_deleted_while_it_runs(views):
+    deleted_output_is_a_problem(views, True)
+
+
+@full_scenario
+def output_deleted_while_it_is_stopped(views):
+    deleted_output_is_a_problem(views, False)
+
+
+def recreated_input_may_have_had_a_delete(views, verb, state):
+    view = start(views)
+    views.weir.ask("PUT", f"/connectors/some/{verb}")
+    views.until(lambda: views.weir.state("some") in state, verb)
+    views.source("delete from items where id = 1")
+    views.records("items", 10)
+    delete_topic(views, "items")
+    views.weir.ask("PUT", "/connectors/some/resume")
+    views.until(lambda: views.weir.state("some") == "RUNNING", "it runs without its input")
+    reset(views, "shop")
+    views.blocked(view, "deleted input: 1 that this SQL leaves out.*weir reset some")
+    reset(views, "some")
+    is_right(views, view)
+
+
+@full_scenario
+def input_deleted_while_it_is_paused(views):
+    recreated_input_may_have_had_a_delete(views, "pause", ("PAUSED",))
+
+
+@full_scenario
+def input_deleted_while_it_is_stopped(views):
+    recreated_input_may_have_had_a_delete(views, "stop", ("STOPPED", "none"))
+
+
+@full_scenario
+def rows_of_another_writer_are_kept_once_the_offsets_are_set(views):
+    view = start(views)
+    views.source("create table others(id int primary key); insert into others values (50)")
+    views.more = component("transform", "rest", {
+        "sql": "select id, 'some' as _topic from others"}, None)
+    views.run()
+    views.until(lambda: len(view.rows) == 6, "the rows of both")
+    view.name, view.options = "renamed", {"to": "some"}
+    views.run()
+    views.blocked(view, "1 of these rows have keys.*set its offsets")
+    with stopped(views, "renamed"):
+        views.weir.ask("PATCH", "/connectors/renamed/offsets", {"offsets": [
+            {"partition": {"kafka_topic": "items", "kafka_partition": 0},
+             "offset": {"kafka_offset": 0}}]})
+    views.source("insert into items values (90, 4)")
+    views.until(lambda: len(view.rows) == 7 and not views.problems(view), "no problem")
+
+
+@full_scenario
+def column_that_a_view_has_lost_is_a_problem(views):
+    def writer(name):
+        sql = f"select id, sum(n) as {name} from items group by id"
+        return component("transform", "sums", {"sql": sql, "to": "sums"}, None)
+    views.source(ITEMS)
+    views.more = writer("total")
+    view = views.add("some", "id", "select id, total from sums where total > 7")
+    view.take = lambda record: None
+    views.run()
+    views.until(lambda: published_ids(views) == [8, 9], "the rows")
+    views.more = writer("revenue")
+    views.run()
+    views.blocked(view, "counts as null.*total")
+    views.weir.stop()
+    views.run()
+    views.blocked(view, "counts as null")
+    views.more = writer("total")
+    views.run()
+    views.until(lambda: not views.problems(view), "no problem")
 
 
 @full_scenario

@@ -7,6 +7,7 @@
 
 #include "base/text/ascii.hpp"
 #include "base/text/glob.hpp"
+#include "connect/data/reload_headers.hpp"
 #include "connect/data/row_retractor.hpp"
 #include "transforms/sql/parser.hpp"
 #include "transforms/streams/avro_output.hpp"
@@ -66,14 +67,6 @@ bool is_log(const statement& of) {
     return is_log_plan(of.untyped) || std::ranges::any_of(of.typed, [&](const auto& each) {
                return is_log_plan(each.second);
            });
-}
-
-// A TRUNCATE statement has a transaction, and no rows need follow it.
-bool begins_snapshot(const sql::decoded_record& truncate) {
-    const auto* source =
-        truncate.event == nullptr ? nullptr : sql::json_member(*truncate.event, "source");
-    const auto* transaction = source == nullptr ? nullptr : sql::json_member(*source, "txId");
-    return transaction != nullptr && transaction->kind == WEIR_NULL;
 }
 
 class sql_transform final : public data::stream_transform, public data::row_retractor {
@@ -149,6 +142,19 @@ class sql_transform final : public data::stream_transform, public data::row_retr
     }
 
     bool take_snapshot_truncate() override { return std::exchange(has_truncate_, false); }
+
+    std::optional<std::vector<lost_column>> lost_columns() const override {
+        std::optional<std::vector<lost_column>> out;
+        for (const auto& each : statements_) {
+            const auto known = each.typed.find(each.last_schema);
+            if (known == each.typed.end() || !known->second) continue;
+            if (!out) out.emplace();
+            if (definition_.missing_is_null || !data::is_view_role(known->first->role)) continue;
+            for (const auto& problem : (*known->second)->row().missing())
+                out->push_back({each.route.from, problem.text});
+        }
+        return out;
+    }
 
     applied retract(const topic_record& record, std::int64_t now_us, data::arena& memory,
                     std::vector<topic_record>& out) override {
@@ -284,7 +290,7 @@ class sql_transform final : public data::stream_transform, public data::row_retr
     void note_truncate(const sql::decoded_record& truncate) {
         if (is_retracting_ || definition_.format != data::stream_format::rows) return;
         const auto is_view = [](const statement* each) { return !is_log(*each); };
-        has_truncate_ = begins_snapshot(truncate) &&
+        has_truncate_ = truncate.event != nullptr && data::begins_snapshot(*truncate.event) &&
                         std::ranges::any_of(readers_of(truncate.record->topic), is_view);
     }
 

@@ -36,6 +36,7 @@ struct cut {
     topic_list loading = {};  // sorted
     topic_list tables = {};   // sorted; results that are tables although they are not compacted
     unwrapped_changes unwrapped = {};
+    topic_list unfinished = {};  // sorted; their latest load was stopped or paused
 
     bool operator==(const cut&) const = default;
 };

@@ -42,9 +42,11 @@ void cut_reader::on_cut(cut_record record) {
     if (names_input && !std::exchange(has_tables_, true)) catch_up();
     note_ends(before, now);
     before.n = now.n;
-    const bool changes_loading = before.loading != now.loading;
+    const bool changes_loading =
+        before.loading != now.loading || before.unfinished != now.unfinished;
     if (changes_loading) {
         before.loading = std::move(now.loading);
+        before.unfinished = std::move(now.unfinished);
         collect_loading();
     }
     if (is_catching_up_) {
@@ -67,12 +69,16 @@ void cut_reader::note_ends(const cut& before, const cut& now) {
 }
 
 void cut_reader::collect_loading() {
-    auto all = std::make_shared<topic_list>();
-    for (const auto& [writer, last] : writers_) {
-        for (const auto& topic : last.loading)
-            add_topic(*all, topic);
-    }
-    loading_ = std::move(all);
+    const auto collect = [this](topic_list cut::* list) {
+        auto all = std::make_shared<topic_list>();
+        for (const auto& [writer, last] : writers_) {
+            for (const auto& topic : last.*list)
+                add_topic(*all, topic);
+        }
+        return all;
+    };
+    loading_ = collect(&cut::loading);
+    unfinished_ = collect(&cut::unfinished);
 }
 
 void cut_reader::on_cuts_end(std::int64_t offset) {
@@ -134,7 +140,7 @@ void cut_reader::add_step(partition_offsets ends, bool is_divisible) {
     raise_offsets(covered_, ends);
     if (queued_ends_ < queued_ends_max) {
         queued_ends_ += ends.size();
-        steps_.push_back({std::move(ends), loading_, is_divisible});
+        steps_.push_back({std::move(ends), loading_, is_divisible, unfinished_});
         return;
     }
     auto& last = steps_.back();
@@ -142,6 +148,7 @@ void cut_reader::add_step(partition_offsets ends, bool is_divisible) {
     raise_offsets(last.ends, ends);
     queued_ends_ += last.ends.size();
     last.loading = loading_;
+    last.unfinished = unfinished_;
     last.is_divisible = last.is_divisible && is_divisible;
 }
 

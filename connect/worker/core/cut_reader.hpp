@@ -24,6 +24,7 @@ struct input_step {
     partition_offsets ends = {};
     std::shared_ptr<const topic_list> loading = {};  // after the step
     bool is_divisible = false;  // its records have no cuts, so a commit may follow any of them
+    std::shared_ptr<const topic_list> unfinished = {};  // after the step
 };
 
 class cut_reader {
@@ -80,6 +81,7 @@ class cut_reader {
 
     std::map<std::string, cut> writers_;  // the last cut of each, without ends
     std::shared_ptr<const topic_list> loading_ = std::make_shared<topic_list>();
+    std::shared_ptr<const topic_list> unfinished_ = loading_;
     std::deque<input_step> steps_;
     std::size_t queued_ends_ = 0;
     partition_offsets covered_;

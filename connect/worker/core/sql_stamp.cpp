@@ -64,7 +64,10 @@ sql_history history_of(std::span<const stamped_offset> offsets, std::string_view
     for (const auto& each : offsets) {
         if (each.offset <= 0) continue;
         const bool counts = each.is_input || !has_input_stamp || each.stamp == mixed_stamp;
-        if (counts && !each.stamp.empty() && each.stamp != own_stamp) return sql_history::edited;
+        // A task that did not know the ids of its outputs has left out that part.
+        const bool is_own =
+            each.stamp == own_stamp || each.stamp == own_stamp.substr(0, own_stamp.find('/'));
+        if (counts && !each.stamp.empty() && !is_own) return sql_history::edited;
         if (each.is_input) out = sql_history::same;
     }
     return out;

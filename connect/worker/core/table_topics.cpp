@@ -14,12 +14,29 @@ std::string ledger_part_partition(std::size_t part) {
     return std::string(ledger_partition_prefix) + R"(,"part":)" + std::to_string(part) + "}";
 }
 
+// The name of the entry for a topic that a router no longer gives to this table.
+std::string former_route_name(const std::string& name, const std::string& topic) {
+    return name + " " + topic;
+}
+
 }  // namespace
 
 void table_topics::entry::forget_loss() {
     id = 0;
-    is_lost = false;
+    is_lost = replaces_loss = false;
     erased_by.clear();
+}
+
+void table_topics::entry::begin_load(std::int64_t now_ms) {
+    id = 0;
+    loaded_ms = now_ms;
+    replaces_loss |= std::exchange(is_lost, false);
+}
+
+void table_topics::entry::end_load(bool is_finished) {
+    is_lost |= std::exchange(replaces_loss, false) && !is_finished;
+    if (!is_lost) erased_by.clear();
+    if (!is_finished) loaded_ms = 0;
 }
 
 table_topics table_topics::take_from(position_map& stored) {
@@ -49,7 +66,11 @@ void table_topics::read_part(std::string_view offset) {
                           .table = static_cast<std::uint32_t>(each["table"].integer().value_or(0)),
                           .id = static_cast<std::uint32_t>(each["id"].integer().value_or(0)),
                           .erased_by = std::string(each["erased_by"].string()),
+                          .loaded_ms = each["loaded_ms"].integer().value_or(0),
+                          .truncated_ms = each["truncated_ms"].integer().value_or(0),
+                          .truncate_spares = each["spares"].is_true(),
                           .is_loading = each["loading"].is_true(),
+                          .replaces_loss = each["replaces"].is_true(),
                           .is_lost = each["lost"].is_true(),
                           .has_left = each["left"].is_true()};
     }
@@ -59,7 +80,7 @@ table_topics::position_map table_topics::take_positions() {
     using json = base::json::value;
     // A position is limited to 1 MiB.
     constexpr std::size_t part_bytes_max = std::size_t{256} << 10;
-    constexpr std::size_t entry_bytes = 96;
+    constexpr std::size_t entry_bytes = 160;
     if (!std::exchange(has_changed_, false)) return {};
     struct part_content {
         json topics = json::object();
@@ -79,6 +100,10 @@ table_topics::position_map table_topics::take_positions() {
         auto stored = json::object({{"id", each.id}, {"table", each.table}});
         if (each.topic != name) stored.set("to", each.topic);
         if (each.is_loading) stored.set("loading", true);
+        if (each.replaces_loss) stored.set("replaces", true);
+        if (each.loaded_ms != 0) stored.set("loaded_ms", each.loaded_ms);
+        if (each.truncated_ms != 0) stored.set("truncated_ms", each.truncated_ms);
+        if (each.truncated_ms != 0 && each.truncate_spares) stored.set("spares", true);
         if (each.is_lost) stored.set("lost", true);
         if (!each.erased_by.empty()) stored.set("erased_by", each.erased_by);
         if (each.has_left) stored.set("left", true);
@@ -125,11 +150,18 @@ table_topics::arrival table_topics::follow(const route& table, bool is_watched) 
     has_changed_ |= std::erase(abandoned_topics_, table.topic) > 0;
     has_changed_ |= std::exchange(known.table, table.table) != table.table;
     has_changed_ |= is_added || had_left || has_moved;
+    const bool has_moved_back = entries_.erase(former_route_name(table.name, table.topic)) > 0;
     if (has_moved) {
+        if (is_watched) {
+            entries_[former_route_name(table.name, known.topic)] = {
+                .topic = known.topic, .table = table.table, .has_left = true};
+        }
         abandoned_topics_.push_back(std::exchange(known.topic, table.topic));
+        known.truncated_ms = 0;
         known.forget_loss();
         known.is_lost = is_watched && !had_left;
     }
+    if (has_moved_back) return arrival::returned;
     if (is_added || (had_left && has_moved)) return arrival::added;
     return had_left ? arrival::returned : arrival::known;
 }
@@ -153,14 +185,22 @@ void table_topics::leave_others() {
         abandoned_topics_.erase(abandoned_topics_.begin(), abandoned_topics_.end() - abandoned_max);
 }
 
-bool table_topics::set_loading(std::span<const std::string> names) {
+bool table_topics::set_loading(const load_state& now) {
     bool is_other = false;
-    const std::set<std::string_view> loading(names.begin(), names.end());
+    const std::set<std::string_view> loading(now.loading.begin(), now.loading.end());
+    const std::set<std::string_view> unfinished(now.unfinished.begin(), now.unfinished.end());
+    const std::set<std::string_view> partial(now.partial.begin(), now.partial.end());
     for (auto& [name, each] : entries_) {
-        const bool is_loading = loading.contains(name);
+        // The load of a topic with several tables is partial once the first one is read.
+        const bool is_loading =
+            loading.contains(name) || (each.is_loading && partial.contains(name));
         if (std::exchange(each.is_loading, is_loading) == is_loading) continue;
         is_other = has_changed_ = true;
-        if (is_loading) each.forget_loss();
+        if (is_loading) {
+            each.begin_load(now.now_ms);
+        } else {
+            each.end_load(!unfinished.contains(name));
+        }
     }
     return is_other;
 }
@@ -234,6 +274,43 @@ void table_topics::erase_rows(std::span<const std::string> topics, const std::st
         each.is_lost = has_changed_ = true;
         each.erased_by = source;
     }
+}
+
+void table_topics::note_truncate(const truncate& written) {
+    const auto found = entries_.find(written.name);
+    if (found == entries_.end()) return;
+    found->second.truncated_ms = written.at_ms;
+    found->second.truncate_spares = written.spares;
+    has_changed_ = true;
+}
+
+std::vector<table_topics::truncate> table_topics::truncates() const {
+    std::vector<truncate> out;
+    for (const auto& [name, each] : entries_) {
+        if (each.truncated_ms != 0)
+            out.push_back({name, each.truncated_ms, each.truncate_spares, each.topic});
+    }
+    return out;
+}
+
+void table_topics::forget_truncates(const std::string& topic) {
+    for (auto& [name, each] : entries_) {
+        if (each.topic == topic) has_changed_ |= std::exchange(each.truncated_ms, 0) != 0;
+    }
+}
+
+table_topics::erasure table_topics::erasure_by(const truncate& written,
+                                               bool needs_same_name) const {
+    const auto table_of = [](std::string_view name) { return name.substr(name.rfind('.') + 1); };
+    auto out = erasure::none;
+    for (const auto& [name, each] : entries_) {
+        if (each.topic != written.topic || each.has_left) continue;
+        if (needs_same_name && table_of(name) != table_of(written.name)) continue;
+        if (each.truncated_ms >= written.at_ms && !each.truncate_spares) continue;
+        if (each.loaded_ms < written.at_ms) return erasure::lasting;
+        if (each.is_loading) out = erasure::reloading;
+    }
+    return out;
 }
 
 table_topics::loss table_topics::first_loss() const {

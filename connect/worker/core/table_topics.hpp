@@ -37,9 +37,16 @@ class table_topics {
     // The tables that the current run does not capture have left. They are remembered for as long
     // as their topics exist, and those count as abandoned.
     void leave_others();
-    // The names of all tables whose rows are incomplete. A load that begins replaces what was lost.
-    // Returns whether they have changed.
-    bool set_loading(std::span<const std::string> names);
+    // The lists have names of tables.
+    struct load_state {
+        std::span<const std::string> loading;          // all their rows are being read
+        std::span<const std::string> unfinished = {};  // that read was stopped or paused
+        std::int64_t now_ms = 0;
+        std::span<const std::string> partial = {};  // only some of their rows are still being read
+    };
+    // A load replaces what was lost, unless it stays unfinished. Returns whether a load has begun
+    // or ended.
+    bool set_loading(const load_state& now);
     // The source has lost its position, so its next load is a new one. `weir reset` also ends the
     // problems.
     void start_anew(bool is_reset);
@@ -54,6 +61,22 @@ class table_topics {
     void compare(const id_map& ids);
     // The reset of `source` truncates these topics.
     void erase_rows(std::span<const std::string> topics, const std::string& source);
+
+    // A truncate event that this source has written to a topic that other tables may share.
+    struct truncate {
+        std::string name;
+        std::int64_t at_ms = 0;
+        bool spares = false;     // the connector gives this name to other tables too
+        std::string topic = {};  // set by truncates()
+    };
+    void note_truncate(const truncate& written);
+    // The latest one of each table.
+    std::vector<truncate> truncates() const;
+    void forget_truncates(const std::string& topic);
+    // What a truncate, of this source or another one, has done to the other tables of this source.
+    // With `needs_same_name`, only a table with the name of the truncated one counts.
+    enum class erasure : std::uint8_t { none, reloading, lasting };
+    erasure erasure_by(const truncate& written, bool needs_same_name = false) const;
 
     struct loss {
         std::string topic;      // empty: no topic lacks the rows of its table
@@ -84,13 +107,19 @@ class table_topics {
         std::uint32_t table = 0;
         std::uint32_t id = 0;  // 0: not seen yet
         std::string erased_by = {};
+        std::int64_t loaded_ms = 0;  // when its latest load began; 0 if that is unfinished
+        std::int64_t truncated_ms = 0;
+        bool truncate_spares = false;
         bool is_loading = false;
+        bool replaces_loss = false;  // the running load
         bool is_lost = false;
         bool has_left = false;
         bool is_followed = false;  // not stored
         bool was_missing = false;  // at the last comparison; not stored
 
         void forget_loss();
+        void begin_load(std::int64_t now_ms);
+        void end_load(bool is_finished);
     };
 
     void read_part(std::string_view offset);

@@ -21,13 +21,14 @@ bool has_header(const weir_record& record, std::string_view name) {
 
 // The host puts the header on an empty record if the sink's transforms drop the truncate. A
 // transform that copies it to another topic has dealt with the truncate itself.
-bool follows_truncate(const weir_record& record) {
-    return std::ranges::any_of(
-        std::span(record.headers, record.header_count), [&](const auto& each) {
-            return data::view(each.key) == data::first_row_header &&
-                   (each.value.kind == WEIR_STRING || each.value.kind == WEIR_BYTES) &&
-                   data::text(each.value) == data::view(record.topic);
-        });
+std::string_view reloaded_topic(const weir_record& record) {
+    for (const auto& each : std::span(record.headers, record.header_count)) {
+        if (data::view(each.key) != data::first_row_header) continue;
+        if (each.value.kind != WEIR_STRING && each.value.kind != WEIR_BYTES) continue;
+        const auto topic = data::text(each.value);
+        if (topic == data::any_topic || topic == data::view(record.topic)) return topic;
+    }
+    return {};
 }
 
 // Whether records other than events replace the rows with their keys.
@@ -74,8 +75,9 @@ database_result<void> record_router::add(const weir_record& record, std::size_t 
     auto& topic = known != topics_.end() ? known->second : topics_[std::string(name)];
     const row_form value(record.value);
     const auto key = data::text(row_form(record.key).bytes());
-    if (!value.is_event() && follows_truncate(record) && replaces_rows(options_))
-        tables_.notes().note_dropped_truncate(name, record.timestamp_ms);
+    const auto reloaded = value.is_event() ? "" : reloaded_topic(record);
+    if (!reloaded.empty() && replaces_rows(options_))
+        tables_.notes().note_dropped_truncate(reloaded, record.timestamp_ms);
     if (value.is_absent() && (key.empty() || key == topic.deleted_key)) return {};
     topic.deleted_key.assign(value.op() == 'd' ? key : "");
     if (value.is_event()) return add_event(record, index, topic);

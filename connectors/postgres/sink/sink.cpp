@@ -191,9 +191,11 @@ sdk::outcome postgres_sink::commit(const weir_cut& cut) {
     if (auto connected = connect(); !connected) return outcome_of(connected);
     for (const auto& each : std::span(cut.partitions, cut.partition_count))
         cut_[{std::string(sdk::view(each.topic)), each.partition}] = {each.topic_id, each.offset};
-    loading_.clear();
+    loads_ = {};
     for (const auto each : std::span(cut.loading, cut.loading_count))
-        loading_.emplace_back(sdk::view(each));
+        loads_.loading.emplace_back(sdk::view(each));
+    for (const auto each : sdk::unfinished_topics(cut))
+        loads_.unfinished.emplace_back(sdk::view(each));
     return outcome_of(commit_cut());
 }
 
@@ -205,18 +207,18 @@ database_result<void> postgres_sink::commit_cut() {
         if (done) done = settle({});
     }
     if (!done) return done;
-    if (!loading_.empty()) {
+    if (!loads_.loading.empty()) {
         // Deferred foreign keys may not hold until all tables are loaded; a later cut commits.
         const auto hold = database_.check_constraints();
         if (!hold) return std::unexpected(hold.error());
         if (!*hold) return {};
     }
-    if (loading_.empty()) tables_.check_field_lists();
+    if (loads_.loading.empty()) tables_.check_field_lists();
     if (auto ended = tables_.end_transaction(); !ended) return ended;
-    if (auto noted = tables_.notes().store(loading_); !noted) return noted;
+    if (auto noted = tables_.notes().store(loads_); !noted) return noted;
     auto offsets = cut_;
     router_.hold_back(offsets);
-    if (auto committed = database_.commit(offsets, loading_); !committed) return committed;
+    if (auto committed = database_.commit(offsets, loads_.loading); !committed) return committed;
     return tables_.notes().check_some();
 }
 

@@ -44,7 +44,7 @@ class postgres_sink final : public sdk::sink {
     std::string failure_;  // why the transaction must never commit
     std::set<std::string> open_topics_;
     stored_offsets cut_;
-    std::vector<std::string> loading_;
+    topic_loads loads_;
     std::uint64_t unmatched_ = 0;
 };
 

@@ -84,6 +84,7 @@ database_result<void> find_other_sinks(sql_session& on, const sink_options& opti
 // Whether `from` may have the same source table under another topic, as after a new topic.prefix.
 bool may_have_successor(const stored_table& feed, const sink_options& options,
                         const std::vector<std::string>& inputs) {
+    if (options.target_of({"", "", ""}) == feed.target) return true;
     if (options.target_of({"", feed.source.schema, feed.source.table}) != feed.target) return false;
     return std::ranges::any_of(inputs, [&](const auto& input) {
         return input.ends_with('*') || input.ends_with(feed.source.table);
@@ -127,9 +128,13 @@ database_result<sink_state> read_sink_state(sql_session& on, const sink_options&
         add_feed(each, is_copy(each, options), options, out);
         out.tables[each.target.quoted()].is_copy |= is_copy(each, options);
     }
-    for (const auto& each : *feeds)
-        out.tables[each.target.quoted()].may_get_other_topic |=
-            out.topics.dropped.contains(each.topic) && may_have_successor(each, options, inputs);
+    for (const auto* list : {&*feeds, &*notes}) {
+        for (const auto& each : *list) {
+            if (out.topics.dropped.contains(each.topic) &&
+                may_have_successor(each, options, inputs))
+                out.tables[each.target.quoted()].may_get_other_topic = true;
+        }
+    }
     for (const auto& each : *notes) {
         const bool is_owned = table_note::from_json(each.definition).is_owned;
         add_feed(each, is_owned, options, out);

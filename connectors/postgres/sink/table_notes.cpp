@@ -4,6 +4,7 @@
 
 #include "base/text/glob.hpp"
 #include "base/time/clock.hpp"
+#include "connect/data/reload_headers.hpp"
 #include "connectors/postgres/sink/outline.hpp"
 
 namespace weir::connectors::postgres {
@@ -20,6 +21,13 @@ auto key_of(const stored_table& table) {
 
 base::json::value parsed_json(const std::string& text) {
     return base::json::value::parse(text).value_or(base::json::value());
+}
+
+// A cut has the names of topics before the sink's routers, so the table's name counts too.
+bool lists_feed(const std::vector<std::string>& topics, const stored_table& feed) {
+    const auto suffix = "." + feed.source.schema + "." + feed.source.table;
+    return std::ranges::any_of(
+        topics, [&](const auto& each) { return each == feed.topic || each.ends_with(suffix); });
 }
 
 // The load of an empty table looks like a load whose condition matches no row.
@@ -70,6 +78,7 @@ table_note table_note::from_json(const std::string& text) {
         static_cast<std::uint32_t>(from["former_before_xid"].integer().value_or(0));
     out.is_reset = from["reset"].is_true();
     out.origin = from["origin"].string();
+    out.is_reloading = from["reloading"].is_true();
     return out;
 }
 
@@ -98,6 +107,7 @@ std::string table_note::json() const {
     if (flaw.empty()) return out.dump();
     out.set("flaw", flaw);
     out.set("flawed_ms", flawed_ms);
+    if (is_reloading) out.set("reloading", true);
     return out.dump();
 }
 
@@ -161,7 +171,14 @@ database_result<void> table_notes::load() {
         auto note = table_note::from_json(each.definition);
         const auto name = key_of(each);
         if (!note.flaw.empty()) flawed_.insert(name);
-        tables_[name] = {.stored = std::move(each), .note = std::move(note), .has_left = has_left};
+        // find() comes only with the first record of a topic that a router names. Whether such a
+        // topic has left is not known.
+        const bool is_checked = topics->dropped.empty() && !topics->read.contains(each.topic) &&
+                                !each.source.table.empty() && is_copy(each, options_);
+        tables_[name] = {.stored = std::move(each),
+                         .note = std::move(note),
+                         .is_copy = is_checked,
+                         .has_left = has_left};
     }
     show();
     return {};
@@ -213,6 +230,7 @@ database_result<noted_table*> table_notes::find(const stored_table& feed) {
     table.stored = {.topic = feed.topic, .source = feed.source, .target = feed.target};
     changed_.insert(name);
     table.began_empty = !*filled;
+    table.began_filled = *filled && lacks_note && !table.is_copy;
     if (*filled && table.is_copy && lacks_note) {
         if (auto done = watch_former_rows(table); !done) return std::unexpected(done.error());
     }
@@ -225,6 +243,13 @@ database_result<noted_table*> table_notes::find(const stored_table& feed) {
         note_emptied(table);
     }
     return &table;
+}
+
+database_result<void> table_notes::redefine(noted_table& table, const stored_table& feed) {
+    table.is_copy = is_copy(feed, options_);
+    if (!table.is_copy || !std::exchange(table.began_filled, false)) return {};
+    note_change(table);
+    return watch_former_rows(table);
 }
 
 // After an edit of the option `table`. If the former table is gone, the user has renamed it.
@@ -272,7 +297,8 @@ database_result<std::uint32_t> table_notes::current_xid() {
 
 database_result<void> table_notes::note_loaded_row(noted_table& table, std::int64_t record_ms) {
     auto& note = table.note;
-    if (note.flawed_ms != 0 && record_ms >= note.flawed_ms) mend(table);
+    if (note.flawed_ms != 0 && record_ms >= note.flawed_ms && !note.flaw.empty())
+        set(table, &table_note::is_reloading);
     if (!note.has_former_rows || note.former_before_xid != 0) return {};
     // The scan after this load finds the rows that it has not written.
     const auto xid = current_xid();
@@ -286,7 +312,7 @@ void table_notes::find_former_rows(noted_table& table) {
     auto& note = table.note;
     const auto began_ms = base::steady_ms();
     if (note.former_before_xid == 0 || table.has_left || began_ms < table.scan_at_ms) return;
-    if (!knows_loads_ || std::ranges::count(loading_, table.stored.topic) > 0) return;
+    if (!knows_loads_ || std::ranges::count(loads_.loading, table.stored.topic) > 0) return;
     const auto rows = database_.session().query(
         "SET LOCAL lock_timeout = '10ms'; SELECT FROM " + table.stored.target.quoted() +
         " WHERE age(xmin) NOT BETWEEN 0 AND age('" + std::to_string(note.former_before_xid) +
@@ -343,11 +369,13 @@ void table_notes::note_writer(noted_table& table, std::string writer, std::strin
 
 // Later rows may come first, from other topics that a router merges with this one.
 void table_notes::note_dropped_truncate(std::string_view topic, std::int64_t truncate_ms) {
-    const auto found = tables_.find({std::string(topic), "", ""});
-    if (found == tables_.end()) return;
-    const auto& note = found->second.note;
-    if (note.is_written && note.oldest_row_ms < truncate_ms)
-        set(found->second, &table_note::has_skipped_reload);
+    for (auto& [name, table] : tables_) {
+        const auto& feed = table.stored;
+        if (feed.topic != topic && topic != connect::data::any_topic) continue;
+        if (feed.source.table.empty() && table.note.is_written &&
+            table.note.oldest_row_ms < truncate_ms)
+            set(table, &table_note::has_skipped_reload);
+    }
 }
 
 void table_notes::note_key_loss(noted_table& table) {
@@ -383,8 +411,9 @@ void table_notes::note_emptied(noted_table& table) {
 }
 
 void table_notes::set_flaw(noted_table& table, std::string flaw) {
-    const bool is_loading = std::ranges::count(loading_, table.stored.topic) > 0;
+    const bool is_loading = std::ranges::count(loads_.loading, table.stored.topic) > 0;
     table.note.flaw = std::move(flaw);
+    table.note.is_reloading = false;
     table.has_new_flaw = true;
     table.note.flawed_ms = is_loading ? 0 : base::wall_ms();
     changed_.insert(key_of(table.stored));
@@ -394,6 +423,7 @@ void table_notes::set_flaw(noted_table& table, std::string flaw) {
 void table_notes::mend(noted_table& table) {
     if (table.note.flaw.empty()) return;
     table.note.flaw.clear();
+    table.note.is_reloading = false;
     changed_.insert(key_of(table.stored));
     flawed_.erase(key_of(table.stored));
 }
@@ -436,11 +466,11 @@ database_result<void> table_notes::update(noted_table& table, bool has_deleted) 
     return {};
 }
 
-database_result<void> table_notes::store(const std::vector<std::string>& loading) {
+database_result<void> table_notes::store(const topic_loads& loads) {
     for (const auto& name : std::set(flawed_)) {
         auto& table = tables_[name];
         const auto& topic = table.stored.topic;
-        const bool is_loading = std::ranges::count(loading, topic) > 0;
+        const bool is_loading = std::ranges::count(loads.loading, topic) > 0;
         if (std::exchange(table.has_new_flaw, false) && is_loading) {
             table.note.flawed_ms = 0;
             changed_.insert(name);
@@ -448,8 +478,12 @@ database_result<void> table_notes::store(const std::vector<std::string>& loading
             table.note.flawed_ms = base::wall_ms();
             changed_.insert(name);
         }
+        if (!table.note.is_reloading || lists_feed(loads.loading, table.stored)) continue;
+        table.note.is_reloading = false;
+        changed_.insert(name);
+        if (!lists_feed(loads.unfinished, table.stored)) mend(table);
     }
-    loading_ = loading;
+    loads_ = loads;
     knows_loads_ = true;
     return store_changed();
 }

@@ -33,8 +33,9 @@ struct table_note {
     std::map<std::string, bool> left_tables = {};
     // The rows of that topic are older than this transaction. 0: no scan is due.
     std::uint32_t former_before_xid = 0;
-    bool is_reset = false;    // a reset has kept only `left_tables`
-    std::string origin = {};  // identifies the writer without its names; empty: not known
+    bool is_reset = false;      // a reset has kept only `left_tables`
+    std::string origin = {};    // identifies the writer without its names; empty: not known
+    bool is_reloading = false;  // the flaw ends if the running load finishes
 
     static table_note from_json(const std::string& text);
     std::string json() const;
@@ -61,10 +62,17 @@ struct noted_table {
     stored_table stored;  // its definition is the note as it was last stored
     table_note note;
     bool is_copy = false;
-    bool has_left = false;        // the sink no longer reads its topic
-    bool began_empty = false;     // in this task, so the table has only rows of the topic
-    bool has_new_flaw = false;    // since the last cut
+    bool has_left = false;      // the sink no longer reads its topic
+    bool began_empty = false;   // in this task, so the table has only rows of the topic
+    bool began_filled = false;  // and not as a copy; a view shows its kind only with its first row
+    bool has_new_flaw = false;  // since the last cut
     std::int64_t scan_at_ms = 0;  // for former rows
+};
+
+// The topics that a cut lists.
+struct topic_loads {
+    std::vector<std::string> loading;
+    std::vector<std::string> unfinished;
 };
 
 class table_notes {
@@ -78,6 +86,8 @@ class table_notes {
     // Adds a note if the feed has none. The result lives as long as this object.
     database_result<noted_table*> find(const stored_table& feed);
 
+    // The feed has a new definition.
+    database_result<void> redefine(noted_table& table, const stored_table& feed);
     // Before the sink changes the table in a transaction: notices that somebody has emptied it.
     database_result<void> check(noted_table& table);
     // The same for a few tables at a time, between transactions.
@@ -94,7 +104,8 @@ class table_notes {
     void note_writer(noted_table& table, std::string writer, std::string origin);
     // Before the sink writes a row of a load that has no condition.
     database_result<void> note_loaded_row(noted_table& table, std::int64_t record_ms);
-    // The sink's transforms have dropped a truncate of this time that begins a snapshot.
+    // The sink's transforms have dropped a truncate of this time that begins a snapshot. `topic`
+    // may be data::any_topic.
     void note_dropped_truncate(std::string_view topic, std::int64_t truncate_ms);
     // The sink has deleted the rows, because they did not fit the new key.
     void note_key_loss(noted_table& table);
@@ -104,7 +115,7 @@ class table_notes {
     // A truncate has emptied the table.
     void start_anew(noted_table& table);
     // Stores the notes that have changed, in the transaction of this cut.
-    database_result<void> store(const std::vector<std::string>& loading);
+    database_result<void> store(const topic_loads& loads);
 
   private:
     using key = std::tuple<std::string, std::string, std::string>;
@@ -129,7 +140,7 @@ class table_notes {
     std::set<key> changed_;
     std::set<key> flawed_;
     std::set<std::string> late_topics_;  // whose first records were gone when the sink began
-    std::vector<std::string> loading_;
+    topic_loads loads_;
     bool knows_loads_ = false;  // from the first cut on
     key checked_;               // last, by check_some()
     std::int64_t check_at_ms_ = 0;

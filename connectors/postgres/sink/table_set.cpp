@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text/lists.hpp"
+#include "connect/data/reload_headers.hpp"
 #include "connectors/postgres/model/origin_header.hpp"
 #include "connectors/postgres/sink/cautions.hpp"
 #include "connectors/postgres/sink/evolution.hpp"
@@ -11,14 +12,6 @@ namespace weir::connectors::postgres {
 namespace {
 
 constexpr std::size_t mappings_max = 64;  // of a feed
-
-// A TRUNCATE statement has a transaction.
-bool begins_snapshot(const weir_record& truncate) {
-    namespace data = connect::data;
-    const auto* source = data::find_field(data::row_form(truncate.value).event(), "source");
-    const auto* transaction = source == nullptr ? nullptr : data::find_field(*source, "txId");
-    return transaction != nullptr && data::is_null(*transaction);
-}
 
 // Empty for the definitions of earlier releases.
 std::string origin_in(const weir_record& record, const table_outline& outline) {
@@ -297,7 +290,7 @@ database_result<void> table_set::remember(table_feed& feed, table_outline outlin
     const bool is_stored = feed.has_events || feed.outline->is_view;
     if (!is_stored || definition == feed.stored.definition) return {};
     feed.stored.definition = std::move(definition);
-    feed.noted->is_copy = is_copy(feed.stored, options_);
+    if (auto noted = notes_.redefine(*feed.noted, feed.stored); !noted) return noted;
     return database_.store_table(feed.stored, "tables");
 }
 
@@ -375,7 +368,9 @@ database_result<void> table_set::define(table_feed& feed, const weir_record& rec
 database_result<void> table_set::truncate(table_feed& feed, const weir_record& record) {
     auto& table = *feed.table;
     auto& noted = *feed.noted;
-    if (begins_snapshot(record)) notes_.set(noted, &table_note::follows_truncate);
+    const bool is_reload =
+        connect::data::begins_snapshot(connect::data::row_form(record.value).event());
+    if (is_reload) notes_.set(noted, &table_note::follows_truncate);
     if (options_.truncates && !noted.note.has_several_writers) notes_.mend(noted);
     if (!table.writer) return {};
     if (options_.truncates && noted.note.has_several_writers && noted.note.is_written) {
@@ -383,8 +378,8 @@ database_result<void> table_set::truncate(table_feed& feed, const weir_record& r
         return {};
     }
     // A new snapshot brings the rows again, so the sink can continue where it must not delete.
-    if (!options_.truncates || (is_shared(feed) && noted.is_copy && begins_snapshot(record))) {
-        if (noted.is_copy && noted.note.is_written && begins_snapshot(record))
+    if (!options_.truncates || (is_shared(feed) && noted.is_copy && is_reload)) {
+        if (noted.is_copy && noted.note.is_written && is_reload)
             notes_.set(noted, &table_note::has_skipped_reload);
         return {};
     }

@@ -48,6 +48,8 @@ class key_steps {
             auto& added = steps_.emplace_back();
             added.key = each["key"].string();
             added.field = each["field"].string();
+            added.omits = each["omits"].string();
+            added.drops_deletes = each["deletes"].is_true();
             added.routes = each["routes"].is_true();
             added.negates = each["negate"].is_true();
             added.pattern = each["topics"].string();
@@ -57,16 +59,22 @@ class key_steps {
         }
     }
 
-    // Empty if no step changes the keys of the topic's records.
-    std::string of_topic(std::string_view topic) const {
-        std::string out;
+    struct effects {
+        std::string key;                     // empty if no step changes the keys
+        std::vector<std::string> omissions;  // a text for each step that leaves out data
+        bool drops_deletes = false;
+    };
+    effects of_topic(std::string_view topic) const {
+        effects out;
         std::string fields;      // count only if a later step makes the key
         bool is_routed = false;  // so a predicate may see any topic
         for (const auto& each : steps_) {
             if (!is_routed && each.topics && each.topics->matches(topic) == each.negates) continue;
             const auto test = is_routed ? (each.negates ? "!" : "=") + each.pattern : "=";
             if (!each.field.empty()) fields += each.field + test + '\n';
-            if (!each.key.empty()) out += std::exchange(fields, {}) + each.key + test + '\n';
+            if (!each.key.empty()) out.key += std::exchange(fields, {}) + each.key + test + '\n';
+            if (!each.omits.empty()) out.omissions.push_back(each.omits + test);
+            out.drops_deletes |= each.drops_deletes;
             is_routed |= each.routes;
         }
         return out;
@@ -76,10 +84,12 @@ class key_steps {
     struct step {
         std::string key;
         std::string field;
+        std::string omits;
         std::string pattern;
         std::optional<base::java_regex> topics;
         bool negates = false;
         bool routes = false;
+        bool drops_deletes = false;
     };
     std::vector<step> steps_;
 };
@@ -139,6 +149,34 @@ std::uint32_t options_checksum(const source_settings& settings, const event_opti
     return out.value();
 }
 
+// The items of table_form::hidden; see slot/FORMAT.md.
+constexpr std::uint32_t column_bits = 0xffff;
+constexpr std::uint32_t step_bit = 0x8000;
+
+std::uint32_t hidden_by_step(const std::string& omission) {
+    checksum out;
+    out.add(omission);
+    return out.value() | step_bit;
+}
+
+// `change` is null if the column is excluded.
+std::uint32_t hidden_by_rule(const column& field, const column_change* change) {
+    const auto number = static_cast<std::uint32_t>(field.number);
+    if (change == nullptr) return number;
+    checksum rule;
+    rule.add_number(change->is, change->second_version);
+    if (change->is == column_change::kind::truncate) rule.add_number(change->characters);
+    rule.add(change->algorithm);
+    rule.add(change->salt);
+    return std::max(rule.value() & ~column_bits, column_bits + 1) | number;
+}
+
+// An excluded column hides all that any rule has hidden of it.
+bool still_hides(const table_form& now, std::uint32_t item) {
+    return std::ranges::any_of(
+        now.hidden, [&](auto each) { return each == item || each == (item & column_bits); });
+}
+
 std::string flaw_of_table(const source_settings& settings, const stored_position& stored,
                           const std::string& name, const table_form& now) {
     // Without snapshots, a topic has only changes.
@@ -154,19 +192,26 @@ std::string flaw_of_table(const source_settings& settings, const stored_position
         return "an edit changes the record keys of " + name +
                ", whose earlier records stay under their former keys";
     if ((was.skipped & ~now.skipped) != 0)
-        return "the topic of " + name + " lacks the changes that skipped.operations has left out";
-    const auto is_revealed = [&](auto number) {
-        return std::ranges::count(now.hidden, number) == 0;
-    };
-    if (is_edited && !now.is_exact && std::ranges::any_of(was.hidden, is_revealed))
-        return "the earlier records of " + name + " lack values that a column rule has hidden";
+        return "the topic of " + name +
+               " lacks the changes that `smt` or skipped.operations has left out";
+    for (const auto each : was.hidden) {
+        if (still_hides(now, each)) continue;
+        if ((each & step_bit) != 0)
+            return "the topic of " + name +
+                   " lacks values or changes that a former step of `smt` has left out";
+        if (is_edited && !now.is_exact)
+            return "the earlier records of " + name +
+                   " lack values that a column rule has hidden, or have hidden them in another way";
+    }
     return {};
 }
 
 // `now`, but it leaves out only what both forms do.
 table_form with_losses_of(const table_form& was, table_form now) {
     now.skipped &= was.skipped;
-    std::erase_if(now.hidden, [&](auto each) { return std::ranges::count(was.hidden, each) == 0; });
+    auto hidden = was.hidden;
+    std::erase_if(hidden, [&](auto each) { return !still_hides(now, each); });
+    now.hidden = std::move(hidden);
     return now;
 }
 
@@ -186,15 +231,20 @@ record_forms forms_of(const source_settings& settings, const opened_stream& open
         const auto& of = table->of;
         auto& into = out[table->name()] = common;
         for (const auto& each : of.columns) {
-            if (!events.columns.captures(of, each) || events.columns.change_of(of, each) != nullptr)
-                into.hidden.push_back(static_cast<std::uint32_t>(each.number));
+            const bool is_excluded = !events.columns.captures(of, each);
+            const auto* change = is_excluded ? nullptr : events.columns.change_of(of, each);
+            if (is_excluded || change != nullptr)
+                into.hidden.push_back(hidden_by_rule(each, change));
         }
-        const auto places = record_key(of, events);
         const auto steps = all_steps.of_topic(topic_of(of, events));
-        if (places.empty() && steps.empty()) continue;
+        for (const auto& each : steps.omissions)
+            into.hidden.push_back(hidden_by_step(each));
+        if (steps.drops_deletes) into.skipped |= operation_bit('d');
+        const auto places = record_key(of, events);
+        if (places.empty() && steps.key.empty()) continue;
         checksum key;
         key.add(settings.key_converter);
-        key.add(steps);
+        key.add(steps.key);
         if (keys_have_schema) key.add(struct_name_of(full_name(of, events), events));
         for (const auto place : places) {
             const auto& field = of.columns[place];
@@ -214,6 +264,21 @@ std::string flaw_of_edit(const source_settings& settings, const stored_position&
                          const record_forms& now) {
     for (const auto& [name, form] : now) {
         if (auto flaw = flaw_of_table(settings, stored, name, form); !flaw.empty()) return flaw;
+    }
+    return {};
+}
+
+std::string find_lifted_step(const source_settings& settings, std::span<const moved_table> moved) {
+    const key_steps steps(settings.key_steps);
+    for (const auto& each : moved) {
+        const auto now = steps.of_topic(each.topic).omissions;
+        for (const auto& omission : steps.of_topic(each.former_topic).omissions) {
+            if (std::ranges::count(now, omission) > 0) continue;
+            return "the predicate of a mask or filter in `smt` matches " + each.former_topic +
+                   " but not " + each.topic +
+                   ", the table's new topic, so the data that the step "
+                   "should leave out would be written; change the pattern, or remove the step";
+        }
     }
     return {};
 }
@@ -249,6 +314,8 @@ std::string add_activities(const source_settings& settings, const record_forms& 
             was->second.hidden = form->second.hidden;
         }
         was->second.skipped |= activity.skipped;
+        // A step drops those that the connector has written.
+        if (activity.has_deletes) was->second.skipped |= form->second.skipped & operation_bit('d');
     }
     return flaw;
 }

@@ -30,4 +30,9 @@ void adopt_forms(const source_settings& settings, const record_forms& now, store
 std::string add_activities(const source_settings& settings, const record_forms& now,
                            const table_activities& activities, stored_position& stored);
 
+// Why the source must not run: a step leaves out data of a table only in its former topic. Empty if
+// there is no such step.
+struct moved_table;
+std::string find_lifted_step(const source_settings& settings, std::span<const moved_table> moved);
+
 }  // namespace weir::connectors::postgres

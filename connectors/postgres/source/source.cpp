@@ -217,7 +217,7 @@ sdk::outcome postgres_source::open() {
     slot_tries_ = 0;
     report(opened_.captured.findings);
     note_flaw(opened_.flaw);
-    follow_topics();
+    if (auto followed = follow_topics(); !followed.is_ok()) return followed;
     return opened_.claim ? await_claim() : begin_reading();
 }
 

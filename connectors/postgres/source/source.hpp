@@ -95,7 +95,7 @@ class postgres_source : public sdk::source {
     sdk::outcome choose_key_hash();
     void give_columns();
     // In source_earlier.cpp.
-    void follow_topics();
+    sdk::outcome follow_topics();
     void follow_options(const type_map& types);
     void follow_records();
     void note_unrepaired(const std::string& table, bool needs_reset);
@@ -203,7 +203,14 @@ class postgres_source : public sdk::source {
     bool has_fresh_survey_ = false;  // it is newer than the signal that is being performed
 
     std::optional<std::vector<std::string>> loading_;  // topics; none: not known yet
-    std::vector<std::string> partial_loads_;           // among them, with a condition
+    // The lists of sdk::table_details_partition.
+    struct load_details {
+        std::vector<std::string> partial = {};
+        std::vector<std::string> unfinished = {};
+
+        bool operator==(const load_details&) const = default;
+    } load_details_;
+    bool are_details_due_ = false;
     bool loading_is_stale_ = false;
     std::string loading_queue_;       // the back-fill's state that loading_ reflects
     std::set<std::string> suspects_;  // topics whose tables await a survey

@@ -11,11 +11,12 @@
 
 namespace weir::connectors::postgres {
 
-void postgres_source::follow_topics() {
-    if (!stored_.tables) return;
+sdk::outcome postgres_source::follow_topics() {
+    if (!stored_.tables) return sdk::ok();
     tables_are_due_ |= stored_.tables->namings != opened_.captured.listed.namings;
     const auto moved = forget_moved(settings_, opened_, *stored_.tables);
-    if (moved.empty()) return;
+    if (moved.empty()) return sdk::ok();
+    if (auto why = find_lifted_step(settings_, moved); !why.empty()) return sdk::fatal(why);
     // A later attempt to open the stream starts from this position.
     if (given_) {
         given_->snapshot_at = opened_.at.snapshot_at;
@@ -24,6 +25,7 @@ void postgres_source::follow_topics() {
     host_.info("tables have other topics now, such as " + moved.front().topic + " instead of " +
                moved.front().former_topic);
     note_flaw(flaw_of(moved, settings_, opened_));
+    return sdk::ok();
 }
 
 void postgres_source::follow_options(const type_map& types) {
@@ -35,6 +37,8 @@ void postgres_source::follow_options(const type_map& types) {
     adopt_forms(settings_, edit_.forms, stored_);
     edit_.flaw = flaw_of_edit(settings_, stored_, edit_.forms);
     std::erase_if(stored_.earlier.unrepaired,
+                  [&](const auto& each) { return !edit_.forms.contains(each.first); });
+    std::erase_if(stored_.earlier.unfinished,
                   [&](const auto& each) { return !edit_.forms.contains(each.first); });
 }
 
@@ -54,16 +58,23 @@ void postgres_source::note_unrepaired(const std::string& table, bool needs_reset
 // A read that began before the table changed does not count, nor one of only some rows.
 void postgres_source::note_ended_reads(std::span<const backfill_entry> ended) {
     auto& tables = stored_.earlier.unrepaired;
+    auto& unfinished = stored_.earlier.unfinished;
     for (const auto& each : ended) {
-        const auto found = tables.find(each.schema + "." + each.name);
+        if (!each.condition.empty()) continue;
+        const auto name = each.schema + "." + each.name;
+        if (each.state != "done") {
+            unfinished[name] = false;
+            continue;
+        }
+        if (!std::exchange(unfinished[name], false)) unfinished.erase(name);
+        const auto found = tables.find(name);
         if (found == tables.end() || !found->second) continue;
         const auto is_queued = [&](const auto& next) {
             return next.schema == each.schema && next.name == each.name && next.condition.empty();
         };
-        const bool is_whole = each.state == "done" && each.condition.empty();
-        if (is_whole && std::ranges::none_of(current_queue().tables, is_queued))
-            tables.erase(found);
+        if (std::ranges::none_of(current_queue().tables, is_queued)) tables.erase(found);
     }
+    loading_is_stale_ = true;
 }
 
 void postgres_source::note_flaw(std::string flaw) {
@@ -88,7 +99,11 @@ void postgres_source::begin_tables() {
     }
     const bool replaces_rows = exact_ ? opened_.reads_all : truncates;
     const bool is_streamed = settings_.snapshot.mode != snapshot_mode::initial_only;
-    if (opened_.reads_all) earlier.unrepaired.clear();
+    if (opened_.reads_all) {
+        earlier.unrepaired.clear();
+        earlier.unfinished.clear();
+        loading_is_stale_ = true;
+    }
     if (!replaces_rows || (is_streamed && first_left_out(settings_, opened_) != nullptr)) return;
     follow_records();
     earlier.flaw.clear();

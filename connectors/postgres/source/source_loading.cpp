@@ -1,5 +1,6 @@
 // Reports which topics are loading, and which topics the source's tables have.
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "base/json/value.hpp"
@@ -17,6 +18,25 @@ namespace {
 std::uint32_t table_identity(const opened_stream& opened, const table_facts& table) {
     return base::java_hash(std::to_string(opened.server.system_id) + " " + opened.server.database +
                            " " + table.name());
+}
+
+// The member `truncated` of sdk::table_details_partition.
+std::vector<base::json::value> describe_truncates(std::span<const written_truncate> truncates,
+                                                  const source_settings& settings,
+                                                  const opened_stream& opened) {
+    if (truncates.empty()) return {};
+    const auto names = events_of(settings, opened);
+    std::map<std::string, int> spared;  // the tables of each topic that have no truncate
+    for (const auto* each : captured_tables(opened.captured.tables, opened.captured.via_root))
+        ++spared[topic_of(each->of, names)];
+    for (const auto& each : truncates)
+        --spared[each.topic];
+    std::vector<base::json::value> out;
+    for (const auto& each : truncates) {
+        out.push_back(base::json::value::object(
+            {{"topic", each.topic}, {"run", each.run}, {"spares", spared[each.topic] > 0}}));
+    }
+    return out;
 }
 
 }  // namespace
@@ -77,36 +97,44 @@ bool postgres_source::update_loading() {
         if (each.kind == backfill_kind::paused) continue;
         (each.condition.empty() ? tables : filtered).insert(each.schema + "." + each.name);
     }
+    const auto unfinished_names = std::views::keys(stored_.earlier.unfinished);
+    std::set<std::string> unfinished(unfinished_names.begin(), unfinished_names.end());
     if (captured.via_root) {
         for (const auto& [partition, root] : roots_of(captured.tables)) {
-            for (auto* list : {&tables, &filtered}) {
+            for (auto* list : {&tables, &filtered, &unfinished}) {
                 if (list->contains(partition)) list->insert(root.schema + "." + root.table);
             }
         }
     }
     std::set<std::string> read_topics;
+    std::set<std::string> unfinished_topics;
     std::set<std::string> incomplete_topics;  // one of their tables is not read whole
     for (const auto* each : captured_tables(captured.tables, captured.via_root)) {
         const auto topic = topic_of(each->of, names);
         const bool is_whole = loads_all || tables.contains(each->name());
         if (is_whole || filtered.contains(each->name())) read_topics.insert(topic);
         if (!is_whole) incomplete_topics.insert(topic);
+        if (unfinished.contains(each->name())) unfinished_topics.insert(topic);
         if (known_topics_.insert(topic).second) due_topics_[topic] = table_identity(opened_, *each);
     }
-    partial_loads_.clear();
-    std::ranges::set_intersection(read_topics, incomplete_topics,
-                                  std::back_inserter(partial_loads_));
     loading.merge(read_topics);
+    load_details details = {.unfinished = {unfinished_topics.begin(), unfinished_topics.end()}};
+    std::ranges::set_intersection(loading, incomplete_topics, std::back_inserter(details.partial));
+    are_details_due_ |= std::exchange(load_details_, details) != details;
     std::vector<std::string> list(loading.begin(), loading.end());
     return std::exchange(loading_, list) != list;
 }
 
 void postgres_source::give_loading(sdk::source_batch& into) {
+    // An open batch has no position, but the end of a load depends on how its read has ended.
+    if (into.open && take_ended_backfills()) has_request_ = true;
     update_loading();
     if (!loading_) return;
     into.set_loading(*loading_);
     const bool gives_topics = !into.open && !due_topics_.empty();
-    if (!gives_topics && partial_loads_.empty()) return;
+    const auto truncated = writer_ ? describe_truncates(writer_->truncates(), settings_, opened_)
+                                   : std::vector<base::json::value>();
+    if (!std::exchange(are_details_due_, false) && !gives_topics && truncated.empty()) return;
     auto ids = base::json::value::object();
     if (gives_topics) {
         given_topics_.clear();
@@ -116,10 +144,12 @@ void postgres_source::give_loading(sdk::source_batch& into) {
         }
         into.create_topics(given_topics_);
     }
-    offsets_.details =
-        base::json::value::object(
-            {{"ids", std::move(ids)}, {"partial", base::json::value::array_of(partial_loads_)}})
-            .dump();
+    offsets_.details = base::json::value::object(
+                           {{"ids", std::move(ids)},
+                            {"partial", base::json::value::array_of(load_details_.partial)},
+                            {"unfinished", base::json::value::array_of(load_details_.unfinished)},
+                            {"truncated", base::json::value::array_of(truncated)}})
+                           .dump();
     positions_.push_back({sdk::text(sdk::table_details_partition), sdk::text(offsets_.details)});
 }
 

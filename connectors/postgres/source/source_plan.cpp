@@ -259,6 +259,33 @@ class source_forecast {
         }
         report_abandoned_tables();
         report_exposed_columns();
+        report_unread_edit();
+    }
+
+    // The options of a snapshot do not start another one.
+    void report_unread_edit() const {
+        if (opened_.reads_all || settings_.snapshot.mode == snapshot_mode::never) return;
+        const auto selection = [](const source_settings& of, const relation& table) {
+            const auto& wanted = of.snapshot;
+            if (wanted.mode == snapshot_mode::never || !wanted.lists(table.schema, table.table))
+                return std::string("false");
+            const auto* text = text_for(wanted.statements, table);
+            if (text == nullptr) text = text_for(wanted.filters, table);
+            return text != nullptr ? *text : "";
+        };
+        std::vector<std::string> names;
+        for (const auto* each : tables_) {
+            const auto former = selection(*before_, each->of);
+            const auto now = selection(settings_, each->of);
+            if (!former.empty() && now != former && now != "false" &&
+                stored_.tables->has(each->name()))
+                names.push_back(each->name());
+        }
+        if (names.empty()) return;
+        change_.report(WEIR_EFFECT_LOSS,
+                       "the edit starts no snapshot, so the rows of " + first_few(names) +
+                           " that the former options have left out stay unread",
+                       "afterwards run `weir snapshot " + settings_.component + " TABLE...`");
     }
 
     void report_abandoned_tables() const {
@@ -302,6 +329,8 @@ class source_forecast {
         if (!stored_.tables) return;
         const auto moved = forget_moved(settings_, opened_, *stored_.tables);
         if (moved.empty()) return;
+        if (const auto why = find_lifted_step(settings_, moved); !why.empty())
+            return change_.report(WEIR_EFFECT_REFUSAL, why);
         std::vector<std::string> topics(moved.size());
         std::ranges::transform(moved, topics.begin(), &moved_table::former_topic);
         change_.report(WEIR_EFFECT_LEFTOVER,

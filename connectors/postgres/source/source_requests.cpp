@@ -152,6 +152,14 @@ std::vector<backfill_entry> postgres_source::control_backfill(
                    return each->of.table == name && each->of.schema == schema;
                });
     });
+    for (const auto& each : changed) {
+        const auto is_begun = [&](const backfill_state::table& read) {
+            return read.schema == each.schema && read.name == each.name && !read.after.empty();
+        };
+        const bool resumes = action == queue_action::resume;
+        if (each.condition.empty() && (!resumes || std::ranges::any_of(queue.tables, is_begun)))
+            stored_.earlier.unfinished[each.schema + "." + each.name] = resumes;
+    }
     if (!changed.empty()) set_queue(std::move(queue));
     for (const auto& each : changed) {
         host_.info(prefix + "the back-fill of " + each.schema + "." + each.name + " was " +

@@ -15,6 +15,7 @@
 #include "connectors/postgres/source/events/row_reader.hpp"
 #include "connectors/postgres/source/events/source_block.hpp"
 #include "connectors/postgres/source/events/table_notices.hpp"
+#include "connectors/postgres/source/events/transaction_metadata.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -55,13 +56,15 @@ class event_writer::state {
           fixed_(book_, options_.values),
           reader_(options_, memory_),
           notices_(options_),
-          source_(options_, fixed_, memory_) {
+          source_(options_, fixed_, memory_),
+          transactions_(fixed_, memory_) {
         compile(options_.message_prefixes_included, prefixes_.included);
         compile(options_.message_prefixes_excluded, prefixes_.excluded);
     }
 
     void start_batch() {
         records_.clear();
+        truncates_.clear();
         memory_.clear(kept_bytes);
         source_.start_batch();
     }
@@ -82,7 +85,6 @@ class event_writer::state {
             activities_.of(*change.of).skipped |= operation_bit(op.front());
             return {};
         }
-        ++rows_;
         relation_ = change.of;
         takes_any_label_ = false;
         table_ = &table_of(*change.of);
@@ -90,7 +92,10 @@ class event_writer::state {
         in_ = in;
         place_ = &place;
         if (change.op == operation::truncate) return truncate();
-        activities_.of(*change.of).has_rows = true;
+        ++rows_;
+        auto& activity = activities_.of(*change.of);
+        activity.has_rows = true;
+        activity.has_deletes |= change.op == operation::remove;
         const auto first = records_.size();
         const auto refusal = options_.checks_encoding
                                  ? write_row(repair_encoding(change, *table_, memory_, notices_))
@@ -114,28 +119,11 @@ class event_writer::state {
     }
 
     void begin(const transaction_context& in) {
-        counts_.clear();
-        total_ = 0;
-        if (!options_.transaction_metadata) return;
-        set_transaction_id(in);
-        const auto fields = transaction_fields("BEGIN", in);
-        fields[2] = sdk::null_value(fixed_.int64_optional);
-        fields[3] = sdk::null_value(fixed_.transaction_value->fields[3].schema);
+        if (options_.transaction_metadata) add_boundary(transactions_.begin(in));
     }
 
     void end(const transaction_context& in) {
-        if (!options_.transaction_metadata) return;
-        set_transaction_id(in);
-        const auto fields = transaction_fields("END", in);
-        const auto items = memory_.take_array<weir_value>(counts_.size());
-        for (std::size_t index = 0; index < items.size(); ++index) {
-            const auto pair = memory_.take_array<weir_value>(2);
-            pair[0] = fixed_.text_value(memory_.copy(counts_[index].first));
-            pair[1] = fixed_.number_value(counts_[index].second);
-            items[index] = sdk::struct_value(pair, fixed_.collection);
-        }
-        fields[2] = fixed_.number_value(total_);
-        fields[3] = sdk::array_value(items, fixed_.transaction_value->fields[3].schema);
+        if (options_.transaction_metadata) add_boundary(transactions_.end(in));
     }
 
     void message(const logical_message& given, const transaction_context* in,
@@ -193,6 +181,7 @@ class event_writer::state {
     std::vector<std::string> take_notices() { return notices_.take(); }
     table_activities take_activities() { return activities_.take(); }
     std::span<const weir_record> records() const { return records_; }
+    std::span<const written_truncate> truncates() const { return truncates_; }
     std::size_t bytes() const {
         return memory_.used_bytes() + records_.size() * sizeof(weir_record);
     }
@@ -478,6 +467,7 @@ class event_writer::state {
     }
 
     std::string_view truncate() {
+        truncates_.push_back({std::string(table_->topic()), static_cast<std::int64_t>(rows_)});
         add(table_->topic(), sdk::null_value(),
             event(operation::truncate, nullptr, false, nullptr));
         return {};
@@ -501,35 +491,11 @@ class event_writer::state {
         if (!options_.transaction_metadata || in_ == nullptr ||
             place_->snapshot != snapshot_marker::no)
             return sdk::null_value(fixed_.transaction);
-        set_transaction_id(*in_);
-        auto at = counts_.begin();
-        while (at != counts_.end() && at->first != collection)
-            ++at;
-        if (at == counts_.end()) at = counts_.insert(at, {std::string(collection), 0});
-        const auto fields = memory_.take_array<weir_value>(3);
-        fields[0] = fixed_.text_value(memory_.copy(transaction_id_));
-        fields[1] = fixed_.number_value(++total_);
-        fields[2] = fixed_.number_value(++at->second);
-        return sdk::struct_value(fields, fixed_.transaction);
+        return transactions_.block(*in_, collection);
     }
 
-    void set_transaction_id(const transaction_context& in) {
-        if (in.commit == transaction_commit_ && !transaction_id_.empty()) return;
-        transaction_commit_ = in.commit;
-        transaction_id_ = std::to_string(in.id) + ':' + std::to_string(in.commit.bytes);
-    }
-
-    std::span<weir_value> transaction_fields(std::string_view status,
-                                             const transaction_context& in) {
-        const auto key = memory_.take_array<weir_value>(1);
-        key[0] = fixed_.text_value(memory_.copy(transaction_id_));
-        const auto fields = memory_.take_array<weir_value>(5);
-        fields[0] = fixed_.text_value(status);
-        fields[1] = key[0];
-        fields[4] = fixed_.number_value(to_ms(in.committed_us));
-        add(options_.transaction_topic, sdk::struct_value(key, fixed_.transaction_key),
-            sdk::struct_value(fields, fixed_.transaction_value));
-        return fields;
+    void add_boundary(const transaction_metadata::boundary& event) {
+        add(options_.transaction_topic, event.key, event.value);
     }
 
     void add(std::string_view topic, const weir_value& key, const weir_value& value) {
@@ -555,6 +521,7 @@ class event_writer::state {
     row_reader reader_;
     table_notices notices_;
     source_block source_;
+    transaction_metadata transactions_;
     struct {
         std::vector<name_pattern> included;
         std::vector<name_pattern> excluded;
@@ -567,6 +534,7 @@ class event_writer::state {
     std::uint64_t generation_ = 0;
     std::vector<weir_record> records_;
     std::function<bool()> label_hook_;
+    std::vector<written_truncate> truncates_;
     std::uint64_t rows_ = 0;
     std::uint64_t refreshed_at_ = 0;
     std::uint64_t next_refresh_ = 0;
@@ -577,11 +545,6 @@ class event_writer::state {
     const transaction_context* in_ = nullptr;
     const change_place* place_ = nullptr;
     read_problem problem_;
-    // Of the transaction under way.
-    std::string transaction_id_;
-    lsn transaction_commit_;
-    std::vector<std::pair<std::string, std::int64_t>> counts_;
-    std::int64_t total_ = 0;
 };
 
 event_writer::event_writer(event_options options, const type_map& types)
@@ -632,6 +595,9 @@ table_activities event_writer::take_activities() {
 }
 std::span<const weir_record> event_writer::records() const {
     return state_->records();
+}
+std::span<const written_truncate> event_writer::truncates() const {
+    return state_->truncates();
 }
 std::size_t event_writer::bytes() const {
     return state_->bytes();

@@ -25,6 +25,11 @@ namespace weir::connectors::postgres {
 
 class table_schema;
 
+struct written_truncate {
+    std::string topic;
+    std::int64_t run = 0;  // equal for truncates without a row between them
+};
+
 class event_writer {
   public:
     // `types` outlives the writer. Types that are not in it are texts.
@@ -72,6 +77,7 @@ class event_writer {
 
     // Until the next start_batch(); another call may move them.
     std::span<const weir_record> records() const;
+    std::span<const written_truncate> truncates() const;  // of the batch
     // Memory that the batch takes, about.
     std::size_t bytes() const;
 

@@ -305,6 +305,21 @@ json::value json_of(const record_forms& forms) {
     return out;
 }
 
+std::map<std::string, bool> flags_from(const json::value& from) {
+    std::map<std::string, bool> out;
+    if (!from.is_object()) return out;
+    for (const auto& [name, flag] : from.members())
+        out[name] = flag.is_true();
+    return out;
+}
+
+json::value json_of(const std::map<std::string, bool>& flags) {
+    auto out = json::value::object();
+    for (const auto& [name, flag] : flags)
+        out.set(name, flag);
+    return out;
+}
+
 std::expected<earlier_events, std::string> earlier_from(const json::value& from) {
     const auto next = small(from, "snapshot");
     if (!next || *next > std::to_underlying(earlier_events::snapshot::replaces))
@@ -313,9 +328,8 @@ std::expected<earlier_events, std::string> earlier_from(const json::value& from)
                           .flaw = std::string(from["flaw"].string()),
                           .forms = forms_from(from["records"])};
     out.reports_unrepaired = from["reports_unrepaired"].is_true();
-    if (!from["unrepaired"].is_object()) return out;
-    for (const auto& [name, is_requested] : from["unrepaired"].members())
-        out.unrepaired[name] = is_requested.is_true();
+    out.unrepaired = flags_from(from["unrepaired"]);
+    out.unfinished = flags_from(from["unfinished"]);
     return out;
 }
 
@@ -433,10 +447,8 @@ std::string offset_of(const earlier_events& events) {
                                     {"flaw", events.flaw}});
     if (!events.forms.empty()) out.set("records", json_of(events.forms));
     if (events.reports_unrepaired) out.set("reports_unrepaired", true);
-    auto unrepaired = json::value::object();
-    for (const auto& [name, is_requested] : events.unrepaired)
-        unrepaired.set(name, is_requested);
-    if (!events.unrepaired.empty()) out.set("unrepaired", std::move(unrepaired));
+    if (!events.unrepaired.empty()) out.set("unrepaired", json_of(events.unrepaired));
+    if (!events.unfinished.empty()) out.set("unfinished", json_of(events.unfinished));
     return stored_text(out);
 }
 

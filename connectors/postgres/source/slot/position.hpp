@@ -66,7 +66,7 @@ struct table_form {
     std::uint32_t key = 0;      // checksum of the form of its keys; 0: it has none
     std::uint32_t skipped = 0;  // bits of the operations that are left out
     bool is_exact = false;
-    std::vector<std::uint32_t> hidden = {};  // the numbers of the columns that rules apply to
+    std::vector<std::uint32_t> hidden = {};  // an item for each column rule and step that applies
 
     bool operator==(const table_form&) const = default;
 };
@@ -86,6 +86,9 @@ struct earlier_events {
     std::map<std::string, bool> unrepaired = {};
     // False if an earlier release began the position; such a table then gets only a warning.
     bool reports_unrepaired = false;
+    // Tables whose latest read of all rows was stopped or paused, or has failed. True: it was
+    // resumed, and does not count, because its first rows may have been lost in between.
+    std::map<std::string, bool> unfinished = {};
 
     bool operator==(const earlier_events&) const = default;
 };

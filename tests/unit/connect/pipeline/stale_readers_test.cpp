@@ -41,6 +41,18 @@ TEST(stale_readers, are_found_behind_stateless_sql_and_not_in_its_loops) {
     EXPECT_THAT(stale_readers({&former, &first, &second, &reader}, former), IsEmpty());
 }
 
+TEST(users_of, lists_the_other_sources_and_the_readers_of_a_topic) {
+    const auto own = capture("tables", {"public.*"});
+    auto other = capture("tables", {"public.orders"});
+    other.name = "east";
+    const auto reader = copy("db.public.o*");
+    const auto shared = users_of({&own, &other, &reader}, own, "db.public.orders");
+    EXPECT_THAT(shared.sources, ElementsAre(testing::Field(&topic_users::source::name, "east")));
+    EXPECT_EQ(shared.copy, "sink.copy");
+    const auto alone = users_of({&own, &other, &reader}, own, "db.public.items");
+    EXPECT_TRUE(alone.sources.empty() && alone.copy.empty() && alone.view.empty());
+}
+
 TEST(may_write, follows_the_lists_of_tables) {
     const auto listed = capture("tables", {"public.*", "!public.tmp_*"});
     EXPECT_TRUE(may_write(listed, "db.public.orders") && may_write(listed, "db.*"));

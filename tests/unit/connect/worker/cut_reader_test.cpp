@@ -277,6 +277,20 @@ TEST(cut_reader, joins_steps_when_too_many_wait) {
     EXPECT_EQ(reader.loaded_from(orders), 1);
 }
 
+TEST(cut_reader, makes_a_step_when_only_the_unfinished_loads_change) {
+    cut_reader reader;
+    reader.on_cut({0, "shop", cut{.n = 0, .loading = {"a"}}});
+    reader.on_cuts_end(2);
+    reader.on_input_marks({});
+    reader.on_stable_offsets({});
+    reader.on_cuts_mark(2);
+    EXPECT_TRUE(reader.take_step().unfinished->empty());
+    const cut stopped{.n = 1, .loading = {"a"}, .unfinished = {"b"}};
+    reader.on_cut({2, "shop", *read_cut(write_cut(stopped))});
+    ASSERT_NE(reader.next_step(), nullptr);
+    EXPECT_EQ(*reader.take_step().unfinished, topic_list{"b"});
+}
+
 TEST(cut_reader, does_not_trust_the_marks_of_a_replaced_leader) {
     const partition_name first("orders", 0);
     const partition_name second("orders", 1);

@@ -14,7 +14,7 @@ const std::vector<std::string> loading_a = {"a"};
 table_topics loaded_ledger() {
     table_topics out;
     out.follow({"a", "a"});
-    out.set_loading(loading_a);
+    out.set_loading({loading_a});
     out.compare({{"a", 7}});
     out.set_loading({});
     return out;
@@ -47,7 +47,7 @@ TEST(table_topics, reports_a_recreated_topic_until_its_table_is_loaded_again) {
     ledger.compare({{"a", 8}});
     ledger = restarted(ledger);
     EXPECT_EQ(ledger.first_loss().topic, "a");
-    ledger.set_loading(loading_a);
+    ledger.set_loading({loading_a});
     ledger.compare({{"a", 8}});
     EXPECT_EQ(ledger.first_loss().topic, "");
 }
@@ -62,10 +62,10 @@ TEST(table_topics, needs_two_answers_for_a_missing_topic) {
 
 TEST(table_topics, does_not_take_a_resumed_load_for_a_new_one) {
     auto ledger = loaded_ledger();
-    ledger.set_loading(loading_a);
+    ledger.set_loading({loading_a});
     ledger.compare({{"a", 7}});
     ledger = restarted(ledger);
-    ledger.set_loading(loading_a);
+    ledger.set_loading({loading_a});
     ledger.compare({{"a", 8}});
     EXPECT_EQ(ledger.first_loss().topic, "a");
 }
@@ -124,8 +124,51 @@ TEST(table_topics, reports_erased_rows_until_their_table_is_loaded_again) {
     ledger.erase_rows(loading_a, "other");
     ledger = restarted(ledger);
     EXPECT_EQ(ledger.first_loss().erased_by, "other");
-    ledger.set_loading(loading_a);
+    ledger.set_loading({loading_a});
     EXPECT_EQ(ledger.first_loss().topic, "");
+}
+
+TEST(table_topics, keeps_a_loss_if_the_load_stays_unfinished) {
+    auto ledger = loaded_ledger();
+    ledger.erase_rows(loading_a, "other");
+    ledger.set_loading({loading_a});
+    ledger = restarted(ledger);
+    ledger.set_loading({.loading = {}, .partial = loading_a});
+    ledger.set_loading({.loading = {}, .unfinished = loading_a});
+    EXPECT_EQ(ledger.first_loss().erased_by, "other");
+    ledger.set_loading({.loading = loading_a, .unfinished = loading_a});
+    ledger.set_loading({});
+    EXPECT_EQ(ledger.first_loss().topic, "");
+}
+
+TEST(table_topics, finds_the_tables_that_the_truncate_of_another_one_has_erased) {
+    using enum table_topics::erasure;
+    auto ledger = loaded_ledger();
+    ledger.follow({"b", "a"});
+    ledger.note_truncate({"b", 10});
+    ledger = restarted(ledger);
+    const auto written = ledger.truncates().at(0);
+    EXPECT_EQ(ledger.erasure_by(written), lasting);
+    EXPECT_EQ(ledger.erasure_by(written, true), none);
+    ledger.set_loading({.loading = loading_a, .now_ms = 11});
+    EXPECT_EQ(ledger.erasure_by(written), reloading);
+    ledger.set_loading({.loading = {}, .unfinished = loading_a});
+    EXPECT_EQ(ledger.erasure_by(written), lasting);
+    ledger.note_truncate({.name = "a", .at_ms = 10, .spares = true});
+    EXPECT_EQ(ledger.erasure_by(written), lasting);
+    ledger.note_truncate({"a", 10});
+    EXPECT_EQ(ledger.erasure_by(written), none);
+    ledger.forget_truncates("a");
+    EXPECT_TRUE(ledger.truncates().empty());
+}
+
+TEST(table_topics, remembers_the_topic_of_a_former_router_until_the_table_returns) {
+    table_topics ledger;
+    ledger.follow({"a", "first", 5});
+    ledger.follow({"a", "second", 5});
+    EXPECT_EQ(ledger.superseded_topics(), std::vector<std::string>{"first"});
+    EXPECT_EQ(ledger.follow({"a", "first", 5}), table_topics::arrival::returned);
+    EXPECT_EQ(ledger.superseded_topics(), std::vector<std::string>{"second"});
 }
 
 TEST(table_topics, stores_any_number_of_tables_in_small_positions) {

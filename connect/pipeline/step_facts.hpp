@@ -1,0 +1,25 @@
+// step_facts: what the type and the options of an `smt` step say about it. Pure.
+#pragma once
+
+#include "connect/pipeline/pipeline.hpp"
+
+namespace weir::connect::pipeline {
+
+// Without its Java package.
+std::string_view short_type(std::string_view type);
+
+// Whether it may change a record's topic.
+bool is_router(const data::transform_step& step);
+// Whether it takes the topic from a field or a header of each record.
+bool routes_by_content(const data::transform_step& step);
+// MaskField and ReplaceField.
+bool hides_values(const data::transform_step& step);
+bool is_filter(const data::transform_step& step);
+// Whether its predicate is TopicNameMatches.
+bool tests_topic(const data::transform_step& step);
+
+// Its type and its options, except those that choose a topic. Checksums of this text are stored,
+// so it must stay the same in all releases.
+std::string step_text(const data::transform_step& step, bool includes_predicate);
+
+}  // namespace weir::connect::pipeline

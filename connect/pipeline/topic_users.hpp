@@ -1,0 +1,23 @@
+// topic_users: the components that write or read a topic, as far as a task needs to know them.
+#pragma once
+
+#include <string>
+#include <vector>
+
+namespace weir::connect::pipeline {
+
+struct topic_users {
+    struct source {
+        std::string name;
+        std::string state_name;
+        bool is_exact = false;
+    };
+    std::vector<source> sources;  // the other ones that may write it
+    // "KIND.NAME" of a view that reads it, or of a view or Postgres sink behind SQL that reads it.
+    // Empty if there is none.
+    std::string view;
+    std::string copy;  // the same for a Postgres sink that reads it directly
+    bool has_stateful_writer = false;
+};
+
+}  // namespace weir::connect::pipeline

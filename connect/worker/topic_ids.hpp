@@ -1,0 +1,18 @@
+// topic_ids: asks for the ids of topics without waiting for the answer.
+#pragma once
+
+#include <map>
+
+#include "connect/worker/side_question.hpp"
+#include "connect/worker/task_setup.hpp"
+
+namespace weir::connect::worker {
+
+// By topic; 0 means that it is missing. Empty after an error.
+using topic_ids = std::map<std::string, std::uint32_t>;
+
+// Asks nothing if there are no topics, or if the cluster's login allows no admin client.
+void ask_for_ids(const task_setup& setup, std::vector<std::string> topics,
+                 side_question<topic_ids>& question);
+
+}  // namespace weir::connect::worker

@@ -1,0 +1,56 @@
+// Goal: an edit is refused only if it moves the topics of a mask out of its predicate.
+// Method: hand-made sinks.
+#include "connect/pipeline/mask_reach.hpp"
+
+#include <gtest/gtest.h>
+
+namespace weir::connect::pipeline {
+namespace {
+
+component masking(std::vector<std::string> from, const std::string& regex = R"(shop\.users)") {
+    component out = {.kind = component_kind::sink, .from = std::move(from)};
+    auto& step = out.smt.emplace_back();
+    step.type = "MaskField$Value";
+    step.predicate = "TopicNameMatches";
+    step.predicate_options = {{"pattern", regex}};
+    return out;
+}
+
+TEST(check_masks, refuses_another_prefix_unless_the_predicate_follows) {
+    const auto reached = reached_masks(masking({"shop.*"}));
+    EXPECT_NE(check_masks(reached, masking({"store.*"})), "");
+    EXPECT_NE(check_masks(reached, masking({"shop.orders", "store.users"})), "");
+    EXPECT_NE(check_masks(std::nullopt, masking({"store.*"})), "");
+    EXPECT_EQ(check_masks(reached, masking({"store.*"}, R"(store\.users)")), "");
+}
+
+TEST(check_masks, refuses_a_router_that_renames_the_topic_first) {
+    const auto routed = [](const std::string& regex, const std::string& predicate) {
+        auto out = masking({"shop.*"}, predicate);
+        out.smt.insert(out.smt.begin(), {.type = "RegexRouter",
+                                         .options = {{"regex", regex}, {"replacement", "$1"}}});
+        return check_masks(reached_masks(masking({"shop.*"}, predicate)), out);
+    };
+    EXPECT_NE(routed(R"(shop\.(.*))", "shop.users"), "");
+    EXPECT_EQ(routed(R"(shop\.(orders))", "shop.users"), "");
+    EXPECT_EQ(routed(R"(shop\.(.*))", ".*users"), "");
+}
+
+TEST(check_masks, refuses_another_prefix_for_an_excluded_field) {
+    const auto excluding = [](const std::string& from) {
+        std::vector<plugin::component_setting> all = {
+            {.name = "field.exclude.list", .items = {"shop.users:email"}}};
+        return component{
+            .kind = component_kind::sink, .settings = {"out", "", std::move(all)}, .from = {from}};
+    };
+    EXPECT_NE(check_masks(reached_masks(excluding("shop.*")), excluding("store.*")), "");
+}
+
+TEST(check_masks, accepts_a_mask_whose_table_has_left_or_that_never_applied) {
+    EXPECT_EQ(check_masks(reached_masks(masking({"shop.*"})), masking({"shop.orders"})), "");
+    EXPECT_EQ(check_masks(std::nullopt, masking({"orders"}, "users")), "");
+    EXPECT_EQ(check_masks(reached_masks(masking({"test.*"})), masking({"store.*"})), "");
+}
+
+}  // namespace
+}  // namespace weir::connect::pipeline
