@@ -11,6 +11,7 @@
 #include "connect/offsets/source_offsets.hpp"
 #include "connect/pipeline/difference.hpp"
 #include "connect/pipeline/sink_steps.hpp"
+#include "connect/pipeline/stale_readers.hpp"
 #include "connect/pipeline/step_facts.hpp"
 #include "connect/pipeline/view_check.hpp"
 #include "connect/state/durable_store.hpp"
@@ -112,6 +113,13 @@ void add_unchanged_data(const component& before, const component& now, component
         into.add({effect_kind::leftover, "existing topics keep their number of partitions",
                   "to change it, delete them and " + reset_command(now)});
     }
+}
+
+bool masks_results_of(const component& sink, const component& transform) {
+    const auto is_result = [&](const auto& input) { return may_write(transform, input); };
+    return sink.kind == component_kind::sink &&
+           std::ranges::any_of(sink.smt, pipeline::hides_values) &&
+           std::ranges::any_of(sink.from, is_result);
 }
 
 void add_unknown(const offsets::failure& cause, component_plan& into) {
@@ -318,6 +326,13 @@ void doubt_readers(const std::vector<component>& components, std::vector<compone
         if (plan_of(writer).outcome == action::refused) continue;
         const auto is_written = [&](const auto& route) { return writes_topic(writer, route.from); };
         for (const auto& reader : components) {
+            if (masks_results_of(reader, writer)) {
+                plan_of(reader).add(
+                    {effect_kind::unknown,
+                     fmt::format("transform.{} changes its input; if that renames a column that "
+                                 "`smt` hides, its clear values are written",
+                                 writer.name)});
+            }
             if (&reader == &writer || std::ranges::none_of(reader.routes, is_written)) continue;
             auto& plan = plan_of(reader);
             if (std::erase_if(plan.effects, misfits) > 0)

@@ -1,13 +1,13 @@
-// mask_reach: finds a step or an option that hides data only in certain topics, when an edit has
-// given those topics other names. Pure.
+// mask_reach: finds a mask that no longer applies, because an edit has given its topics or its
+// field another name. Pure.
 #pragma once
 
 #include "connect/pipeline/pipeline.hpp"
 
 namespace weir::connect::pipeline {
 
-// Checksums of its masks and filters for certain topics, except those that miss their topics
-// already. Workers store them.
+// Checksums of its masks and topic filters, except those that miss their data already. Workers
+// store them.
 std::vector<std::string> reached_masks(const component& of);
 
 // Why `now` may not run after a definition with these reached masks; empty if it may. A new

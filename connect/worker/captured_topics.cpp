@@ -228,15 +228,15 @@ void captured_topics::describe_problem() {
         problem_ = fmt::format(
             "the topic {0} lacks the rows of its table, because it was deleted or `smt` has "
             "changed; run `weir reset {1}`, or `weir snapshot {1} TABLE` for that table alone. If "
-            "the table "
-            "is gone, restart the source",
+            "the table is gone, restart the source",
             lost, source.name);
     } else if (!ledger_.inherited_topic().empty()) {
         problem_ = fmt::format(
-            "the topic {} had records before this source read its table, and lacks the deletes "
-            "that were not captured, so views and copies may have rows that the table lacks; "
-            "{}run `weir reset {}`. If other sources share the topic, or to accept those rows, "
-            "run it once with on_difference = \"accept\"",
+            "the topic {} had records before this source read its table, or it has rows of a table "
+            "that is now routed elsewhere. It lacks their deletes, so views and copies may have "
+            "rows "
+            "that the table lacks; {}run `weir reset {}`. If other sources share the topic, or to "
+            "accept those rows, run it once with on_difference = \"accept\"",
             ledger_.inherited_topic(),
             drops_truncates(source) ? "stop the source, delete its topics and " : "", source.name);
     } else {

@@ -51,6 +51,17 @@ call_end announce_removal(const task_setup& setup, const removal& removed,
     return end;
 }
 
+// A component that this worker has not run may have run elsewhere. Only its positions show whether
+// a source is new, so its run checks that.
+std::string check_masks(const task_setup& setup,
+                        const std::optional<stores::seen_component>& before) {
+    const auto& now = *setup.component;
+    if (before && before->has_run()) return pipeline::check_masks(before->masks, now);
+    const bool is_new_sink =
+        now.kind == pipeline::component_kind::sink && !setup.origin.began_earlier;
+    return is_new_sink ? pipeline::check_masks(std::nullopt, now) : "";
+}
+
 }  // namespace
 
 call_end component_hooks::prepare(const task_setup& setup) {
@@ -60,11 +71,7 @@ call_end component_hooks::prepare(const task_setup& setup) {
     const base::scope_exit turn([&] { end_turn(setup, key); });
     const auto before = store_.find(key);
     auto why = before ? pipeline::check_former_name(before->was, *setup.component) : "";
-    if (why.empty()) {
-        const auto reached =
-            before && before->has_run() ? std::optional(before->masks) : std::nullopt;
-        why = pipeline::check_masks(reached, *setup.component);
-    }
+    if (why.empty()) why = check_masks(setup, before);
     if (!why.empty()) return {WEIR_FATAL, std::move(why)};
     const bool is_transform = kind == pipeline::component_kind::transform;
     return is_transform ? switch_state(setup, key) : announce(setup, key);

@@ -133,9 +133,9 @@ std::string remedy(const task_setup& setup, const row_replay& replay) {
         count > 0 && out.empty() && replay.shortened_table().empty()) {
         out = fmt::format(
             "{} of these rows have keys that the input lacks, so if another program or pipeline "
-            "writes them, set another `to`{}; then ",
-            count,
-            replay.is_edited() ? "" : " (or keep them: stop it and set its offsets by REST)");
+            "writes them, stop the transform and set its offsets by REST to keep them, or set "
+            "another `to`; then ",
+            count);
     }
     if (!setup.component->from_beginning) out += "set start = \"beginning\"; then ";
     if (const auto& table = replay.shortened_table(); !table.empty())
@@ -158,13 +158,12 @@ std::string finding(const task_setup& setup, const row_replay& replay, bool is_e
     if (found == core::row_comparison::differences()) return {};
     if (found.surplus == 0 && found.changed == 0)
         return fmt::format("the output lacks {} rows that this SQL computes", found.missing);
+    std::string_view other_cause = is_edited ? "" : " or of a deleted input";
+    if (!replay.shared_output().empty()) other_cause = " or of another component";
     return fmt::format(
         "the output has rows of former SQL{}: {} that this SQL leaves out and {} with other "
         "values, and it lacks {}",
-        !replay.shared_output().empty() ? " or of another component"
-        : is_edited                     ? ""
-                                        : " or of a deleted input",
-        found.surplus, found.changed, found.missing);
+        other_cause, found.surplus, found.changed, found.missing);
 }
 
 }  // namespace

@@ -105,7 +105,7 @@ read_result replaced_rows::load(const group_reader::partitions& assigned) {
         const bool still_lacks = text.contains(lacks_word) && !former_.has_passed_edit() &&
                                  !setup_.component->stream.missing_is_null;
         if (still_lacks && !transform_->lost_columns())
-            lost_column_ = "the next row will show which";
+            lost_column_ = "it is named when the next row arrives";
         into.has_remains = text.starts_with(remains_prefix);
         if (each.offset < 0) into.cleared_offset = -1;
         if (!into.has_remains && !text.starts_with(cleared_prefix)) continue;

@@ -8,6 +8,7 @@
 #include "base/time/clock.hpp"
 #include "connect/errors/verdict.hpp"
 #include "connect/kafka/short_timeouts.hpp"
+#include "connect/pipeline/mask_reach.hpp"
 #include "connect/sdk/host_settings.hpp"
 #include "connect/worker/captured_topics.hpp"
 #include "connect/worker/plugin_task.hpp"
@@ -72,6 +73,10 @@ class source_run {
             return std::unexpected(cannot_heal(found.error().text));
         if (!found) return std::unexpected(may_heal(found.error().text));
         if (auto started = writer_.store_start(*found); !started) return started;
+        if (found->empty()) {
+            auto why = pipeline::check_masks(std::nullopt, component_);
+            if (!why.empty()) return std::unexpected(cannot_heal(std::move(why)));
+        }
         writer_.check_retention();
         topics_.take_position(*found);
         const auto made = plugin_.create(*found, out_.content_bytes_max());

@@ -185,6 +185,16 @@ def table_that_a_router_moves_back_needs_a_reset(sync):
 
 
 @full_scenario
+def topic_that_a_merged_table_has_left_needs_a_reset(sync):
+    sync.source("create table extra(id int primary key, n int); insert into extra values (11)")
+    start_items(sync, source={**PLAIN, **ROUTER, "transforms.merge.replacement": TOPIC})
+    sync.reload(sync.components(source=PLAIN))
+    problem(sync, "shop", f"{TOPIC} had records.*routed elsewhere.*weir reset shop")
+    reset(sync, "shop")
+    recovers(sync, "shop")
+
+
+@full_scenario
 def copy_that_moves_to_another_view_reports_the_rows_of_the_first(sync):
     def file(topic):
         views = (component("transform", name, {"sql": 'SELECT id, count(*) AS n FROM "shop.public.'

@@ -152,6 +152,7 @@ table_topics::arrival table_topics::follow(const route& table, bool is_watched) 
     has_changed_ |= is_added || had_left || has_moved;
     const bool has_moved_back = entries_.erase(former_route_name(table.name, table.topic)) > 0;
     if (has_moved) {
+        if (is_watched && !had_left && !is_after_reset_) moved_from_.push_back(known.topic);
         if (is_watched) {
             entries_[former_route_name(table.name, known.topic)] = {
                 .topic = known.topic, .table = table.table, .has_left = true};
@@ -180,6 +181,9 @@ void table_topics::leave_others() {
     // A router may merge several tables into one topic.
     const auto written = topics(false);
     std::set<std::string> seen(written.begin(), written.end());
+    for (const auto& each : std::exchange(moved_from_, {})) {
+        if (seen.contains(each)) set_inherited_topic(each);
+    }
     std::erase_if(abandoned_topics_, [&](const auto& each) { return !seen.insert(each).second; });
     if (abandoned_topics_.size() > abandoned_max)
         abandoned_topics_.erase(abandoned_topics_.begin(), abandoned_topics_.end() - abandoned_max);

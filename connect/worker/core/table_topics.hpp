@@ -90,8 +90,8 @@ class table_topics {
     // The existing topics that a captured table has left for another one.
     std::vector<std::string> superseded_topics() const;
 
-    // A topic that has records from before a time in which no source captured its table; empty if
-    // there is none.
+    // A topic that has records from before a time in which no source captured its table, or those
+    // of a table that now has another topic; empty if there is none.
     const std::string& inherited_topic() const { return inherited_topic_; }
     void set_inherited_topic(std::string topic);
 
@@ -126,6 +126,7 @@ class table_topics {
 
     std::map<std::string, entry, std::less<>> entries_;
     std::vector<std::string> abandoned_topics_;
+    std::vector<std::string> moved_from_;  // the topics that tables have left in this run
     std::string inherited_topic_;
     change_map changes_;
     std::size_t part_count_ = 0;  // that are stored

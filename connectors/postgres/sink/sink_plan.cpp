@@ -1,6 +1,7 @@
 // The sink's part of `weir plan` and `weir reset`.
 #include <algorithm>
 
+#include "base/text/glob.hpp"
 #include "base/text/lists.hpp"
 #include "connect/sdk/host_settings.hpp"
 #include "connectors/postgres/database/failure.hpp"
@@ -22,8 +23,9 @@ struct written_table {
     std::string other_sink;           // that has written it too
     std::vector<std::string> topics;  // that the sink still writes there
     bool is_copy = false;
-    bool is_owned = false;             // it had no rows when the sink began to write it
-    bool may_get_other_topic = false;  // a topic in `from` may replace a removed topic
+    bool is_owned = false;                 // it had no rows when the sink began to write it
+    std::vector<std::string> left_topics;  // that have written it, and have left `from`
+    bool may_get_other_topic = false;      // a topic in `from` may replace a removed topic
 };
 
 struct sink_state {
@@ -95,7 +97,8 @@ void add_feed(const stored_table& feed, bool is_owned, const sink_options& optio
               sink_state& into) {
     using enum written_table::fate;
     into.tables[feed.target.quoted()].name = feed.target;
-    if (into.topics.dropped.contains(feed.topic)) return;
+    if (into.topics.dropped.contains(feed.topic))
+        return into.tables[feed.target.quoted()].left_topics.push_back(feed.topic);
     const auto target = options.target_of({feed.topic, feed.source.schema, feed.source.table});
     const std::pair move(feed.target, target);
     if (target != feed.target && std::ranges::count(into.moves, move) == 0)
@@ -243,9 +246,19 @@ void report_edit(const sdk::change& change, const sink_options& options, const s
                       "rename the table, or afterwards " + reset);
     }
     for (const auto& [name, table] : state.tables) {
-        if (table.is == written_table::fate::abandoned)
+        const auto was_read = [&](const std::string& topic) {
+            return std::ranges::any_of(
+                before.inputs, [&](const auto& each) { return base::glob_matches(each, topic); });
+        };
+        if (table.is == written_table::fate::abandoned) {
             report_unfed(change, table,
                          "the sink may stop at it; afterwards delete those rows and " + reset);
+        } else if (std::ranges::any_of(table.left_topics, was_read)) {
+            change.report(
+                WEIR_EFFECT_LEFTOVER,
+                "table " + table.name.text() + " keeps the rows of a topic that has left `from`",
+                "to remove them, afterwards " + reset);
+        }
     }
     for (const auto& each : state.notes) {
         const auto note = table_note::from_json(each.definition);

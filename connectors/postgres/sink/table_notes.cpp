@@ -173,8 +173,10 @@ database_result<void> table_notes::load() {
         if (!note.flaw.empty()) flawed_.insert(name);
         // find() comes only with the first record of a topic that a router names. Whether such a
         // topic has left is not known.
+        const auto target = options_.target_of({each.topic, each.source.schema, each.source.table});
         const bool is_checked = topics->dropped.empty() && !topics->read.contains(each.topic) &&
-                                !each.source.table.empty() && is_copy(each, options_);
+                                target == each.target && !each.source.table.empty() &&
+                                is_copy(each, options_);
         tables_[name] = {.stored = std::move(each),
                          .note = std::move(note),
                          .is_copy = is_checked,

@@ -62,10 +62,10 @@ struct noted_table {
     stored_table stored;  // its definition is the note as it was last stored
     table_note note;
     bool is_copy = false;
-    bool has_left = false;      // the sink no longer reads its topic
-    bool began_empty = false;   // in this task, so the table has only rows of the topic
-    bool began_filled = false;  // and not as a copy; a view shows its kind only with its first row
-    bool has_new_flaw = false;  // since the last cut
+    bool has_left = false;        // the sink no longer reads its topic
+    bool began_empty = false;     // in this task, so the table has only rows of the topic
+    bool began_filled = false;    // it had rows before the feed was known to be a copy
+    bool has_new_flaw = false;    // since the last cut
     std::int64_t scan_at_ms = 0;  // for former rows
 };
 

@@ -62,6 +62,7 @@ class key_steps {
     struct effects {
         std::string key;                     // empty if no step changes the keys
         std::vector<std::string> omissions;  // a text for each step that leaves out data
+        std::vector<std::string> masks;      // the same, without steps whose predicate is negated
         bool drops_deletes = false;
     };
     effects of_topic(std::string_view topic) const {
@@ -74,6 +75,7 @@ class key_steps {
             if (!each.field.empty()) fields += each.field + test + '\n';
             if (!each.key.empty()) out.key += std::exchange(fields, {}) + each.key + test + '\n';
             if (!each.omits.empty()) out.omissions.push_back(each.omits + test);
+            if (!each.omits.empty() && !each.negates) out.masks.push_back(each.omits);
             out.drops_deletes |= each.drops_deletes;
             is_routed |= each.routes;
         }
@@ -271,8 +273,8 @@ std::string flaw_of_edit(const source_settings& settings, const stored_position&
 std::string find_lifted_step(const source_settings& settings, std::span<const moved_table> moved) {
     const key_steps steps(settings.key_steps);
     for (const auto& each : moved) {
-        const auto now = steps.of_topic(each.topic).omissions;
-        for (const auto& omission : steps.of_topic(each.former_topic).omissions) {
+        const auto now = steps.of_topic(each.topic).masks;
+        for (const auto& omission : steps.of_topic(each.former_topic).masks) {
             if (std::ranges::count(now, omission) > 0) continue;
             return "the predicate of a mask or filter in `smt` matches " + each.former_topic +
                    " but not " + each.topic +

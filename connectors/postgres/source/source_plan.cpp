@@ -249,7 +249,9 @@ class source_forecast {
     }
 
     void report_edit() const {
-        if (before_->slot.name != settings_.slot.name) report_slot(before_->slot.name);
+        const auto& slot = before_->slot.name;
+        if (slot != settings_.slot.name && (!stored_.log || stored_.log->slot == slot))
+            report_slot(slot);
         const auto& publication = before_->publication;
         if (publication.name != settings_.publication.name &&
             publication.mode != publication_mode::existing) {
@@ -298,10 +300,12 @@ class source_forecast {
         if (names.empty()) return;
         const bool is_shared =
             !other_slots(settings_.publication, opened_.captured.publication).empty();
-        change_.report(WEIR_EFFECT_LEFTOVER,
-                       "the topics of " + first_few(names) + " stay, and are no longer updated" +
-                           (is_shared ? "; the tables stay published for other slots" : ""),
-                       "delete the topics when nothing reads them");
+        change_.report(
+            WEIR_EFFECT_LEFTOVER,
+            "the topics of " + first_few(names) + " stay, and are no longer updated" +
+                (is_shared ? "; the tables stay published for other slots" : ""),
+            "delete the topics when nothing reads them; if another table shares one, afterwards " +
+                reset_advice(settings_) + " instead");
     }
 
     void report_exposed_columns() const {

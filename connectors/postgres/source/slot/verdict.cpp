@@ -65,6 +65,11 @@ std::string slot_gap(const source_settings& settings, const position& stored,
     const auto name = "replication slot \"" + settings.slot.name + "\"";
     if (!now.slot) {
         const bool was_promoted = stored.timeline != 0 && now.timeline > stored.timeline;
+        if (!stored.slot.empty() && stored.slot != settings.slot.name) {
+            return name + " does not exist, and the stored position is that of slot \"" +
+                   stored.slot + "\". Unless slot.name is changed back, " +
+                   between(stored.at, now.now);
+        }
         if (settings.slot.drop_on_delete && !was_promoted) {
             return name +
                    " no longer exists, probably because slot.drop_on_delete dropped it when this "

@@ -46,6 +46,26 @@ TEST(check_masks, refuses_another_prefix_for_an_excluded_field) {
     EXPECT_NE(check_masks(reached_masks(excluding("shop.*")), excluding("store.*")), "");
 }
 
+TEST(check_masks, refuses_a_step_that_renames_the_hidden_field_first) {
+    auto plain = masking({"shop.*"});
+    plain.smt[0].options = {{"fields", "phone, email"}};
+    const data::transform_step rename = {.type = "ReplaceField$Value",
+                                         .options = {{"renames", "email:contact"}}};
+    auto edited = plain;
+    edited.smt.push_back(rename);
+    EXPECT_EQ(check_masks(reached_masks(plain), edited), "");
+    edited.smt.insert(edited.smt.begin(), rename);
+    EXPECT_NE(check_masks(reached_masks(plain), edited), "");
+    edited.smt[1].options = {{"fields", "email,contact"}};
+    EXPECT_EQ(check_masks(std::nullopt, edited), "");
+}
+
+TEST(check_masks, knows_a_mask_whose_fields_are_edited_with_the_prefix) {
+    auto edited = masking({"store.*"});
+    edited.smt[0].options = {{"fields", "phone"}};
+    EXPECT_NE(check_masks(reached_masks(masking({"shop.*"})), edited), "");
+}
+
 TEST(check_masks, accepts_a_mask_whose_table_has_left_or_that_never_applied) {
     EXPECT_EQ(check_masks(reached_masks(masking({"shop.*"})), masking({"shop.orders"})), "");
     EXPECT_EQ(check_masks(std::nullopt, masking({"orders"}, "users")), "");

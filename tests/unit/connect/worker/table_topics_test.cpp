@@ -171,6 +171,15 @@ TEST(table_topics, remembers_the_topic_of_a_former_router_until_the_table_return
     EXPECT_EQ(ledger.superseded_topics(), std::vector<std::string>{"second"});
 }
 
+TEST(table_topics, doubts_a_merged_topic_that_one_of_its_tables_has_left) {
+    auto ledger = loaded_ledger();
+    ledger.follow({"b", "a"});
+    ledger = restarted(ledger);
+    ledger.follow({"b", "b"});
+    ledger.leave_others();
+    EXPECT_EQ(ledger.inherited_topic(), "a");
+}
+
 TEST(table_topics, stores_any_number_of_tables_in_small_positions) {
     constexpr std::size_t count = 6000;
     const auto name_of = [](std::size_t index) {
