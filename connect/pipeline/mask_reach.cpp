@@ -36,16 +36,21 @@ std::string prefix_of(const std::string& pattern) {
     return pattern.substr(0, pattern.find_first_of(".?"));
 }
 
-// Only RegexRouter is known here. Nothing if another step may rename the topic.
+// Nothing if a router's result does not follow from the topic alone.
 std::optional<std::string> routed_name(std::span<const data::transform_step> steps,
                                        std::string topic) {
     for (const auto& step : steps) {
         if (!is_router(step)) continue;
-        const auto regex = base::java_regex::of_pattern(kafka::value_of(step.options, "regex"));
-        if (!step.type.ends_with("RegexRouter") || !step.predicate.empty() || !regex) return {};
+        const bool is_logical = step.type.contains("Logical");
+        const auto option = [&](const std::string& name) {
+            return kafka::value_of(step.options, is_logical ? "topic." + name : name);
+        };
+        const bool is_known = is_logical || step.type.ends_with("RegexRouter");
+        const auto regex = base::java_regex::of_pattern(option("regex"));
+        if (!is_known || !step.predicate.empty() || !regex) return {};
         if (!regex->matches(topic)) continue;
         std::string renamed;
-        regex->replace_first(topic, kafka::value_of(step.options, "replacement"), renamed);
+        regex->replace_first(topic, option("replacement"), renamed);
         topic = std::move(renamed);
     }
     return topic;
@@ -69,6 +74,12 @@ bool is_diverted(const component& of, std::size_t index, const std::vector<std::
            });
 }
 
+// The items of the Postgres sink's field.exclude.list, each "FIELD" or "TOPIC:FIELD".
+std::span<const std::string> excluded_fields(const component& of) {
+    const auto* found = of.settings.find("field.exclude.list");
+    return found != nullptr ? std::span(found->items) : std::span<const std::string>();
+}
+
 std::vector<topic_mask> masks_of(const component& of) {
     std::vector<topic_mask> out;
     bool follows_router = false;
@@ -85,13 +96,17 @@ std::vector<topic_mask> masks_of(const component& of) {
         mask.follows_router = follows_router;
         mask.is_diverted = follows_router && is_diverted(of, index, mask.patterns);
     }
-    const auto* excluded = of.settings.find("field.exclude.list");
-    for (const auto& each : excluded != nullptr ? excluded->items : std::vector<std::string>()) {
+    for (const auto& each : excluded_fields(of)) {
         if (!each.contains(':')) continue;
-        out.push_back({.identity = each.substr(0, each.find(':')),
+        const auto topic = each.substr(0, each.find(':'));
+        const auto has_it = [&](const auto& input) { return patterns_meet(input, topic); };
+        const auto routed = routed_name(of.smt, topic).value_or(topic) + each.substr(topic.size());
+        out.push_back({.identity = topic,
                        .subject = fmt::format("\"{}\" in field.exclude.list", each),
-                       .patterns = {each.substr(0, each.find(':'))},
-                       .follows_router = follows_router});
+                       .patterns = {topic},
+                       .follows_router = follows_router,
+                       .is_diverted = std::ranges::any_of(of.from, has_it) &&
+                                      std::ranges::count(excluded_fields(of), routed) == 0});
     }
     return out;
 }
@@ -120,30 +135,74 @@ std::vector<std::string_view> hidden_fields(const data::transform_step& step) {
     return out;
 }
 
-// Whether an earlier step than that at `index` gives the field a name that no step hides.
-bool is_renamed(const component& of, std::size_t index, std::string_view field) {
-    const auto is_of_key = [](const auto& step) { return step.type.ends_with("$Key"); };
-    const auto is_hidden = [&](std::string_view name) {
-        return std::ranges::any_of(of.smt, [&](const auto& step) {
-            return std::ranges::count(hidden_fields(step), name) > 0;
-        });
+std::string_view field_in(std::string_view excluded) {
+    return excluded.substr(excluded.find(':') + 1);
+}
+
+bool is_hidden(const component& of, std::string_view field) {
+    const auto hides_it = [&](const auto& step) {
+        return std::ranges::count(hidden_fields(step), field) > 0;
     };
+    return std::ranges::any_of(of.smt, hides_it) ||
+           std::ranges::count(excluded_fields(of), field, field_in) > 0;
+}
+
+// A field that is hidden after the first `step_count` steps.
+struct hidden_field {
+    std::string_view name;
+    std::size_t step_count = 0;
+    bool is_of_key = false;
+};
+
+// Whether those steps give the field a name that is not hidden.
+bool is_renamed(const component& of, const hidden_field& field) {
     bool out = false;
-    for (const auto& step : std::span(of.smt).first(index)) {
-        if (!step.predicate.empty() || is_of_key(step) != is_of_key(of.smt[index])) continue;
+    for (const auto& step : std::span(of.smt).first(field.step_count)) {
+        if (!step.predicate.empty() || step.type.ends_with("$Key") != field.is_of_key) continue;
         for (const auto pair : base::split(kafka::value_of(step.options, "renames"), ',')) {
             const auto new_name = base::trim(pair.substr(pair.find(':') + 1));
-            if (new_name == field) return false;
-            out |= base::trim(pair.substr(0, pair.find(':'))) == field && !is_hidden(new_name);
+            if (new_name == field.name) return false;
+            out |= base::trim(pair.substr(0, pair.find(':'))) == field.name &&
+                   !is_hidden(of, new_name);
         }
     }
     return out;
 }
 
+// Whether those steps move the field into a member, or flatten the event that contains it.
+bool is_moved(const component& of, const hidden_field& field) {
+    bool is_event = of.kind == component_kind::source && of.type == "postgres" &&
+                    of.settings.text("format") != "flat" && !field.is_of_key;
+    bool out = false;
+    for (const auto& step : std::span(of.smt).first(field.step_count)) {
+        if (step.type.ends_with("$Key") != field.is_of_key) continue;
+        const auto type = short_type(step.type);
+        if (type.starts_with("ExtractField") || type == "ExtractNewRecordState") {
+            is_event = out = false;
+        } else if (type.starts_with("HoistField")) {
+            out = !field.name.starts_with(kafka::value_of(step.options, "field"));
+        } else if (type.starts_with("Flatten") && is_event) {
+            out = !field.name.starts_with("after") && !field.name.starts_with("before");
+        }
+    }
+    return out;
+}
+
+std::vector<hidden_field> all_hidden_fields(const component& of) {
+    std::vector<hidden_field> out;
+    for (std::size_t index = 0; index < of.smt.size(); ++index) {
+        for (const auto name : hidden_fields(of.smt[index]))
+            out.push_back({name, index, of.smt[index].type.ends_with("$Key")});
+    }
+    for (const auto& each : excluded_fields(of))
+        out.push_back({field_in(each), of.smt.size()});
+    return out;
+}
+
 struct mask_state {
     std::string checksum;
-    std::string cause;  // why it misses its data; empty if it does not
-    bool is_filter = false;
+    std::string cause;          // why it misses its data; empty if it does not
+    bool is_uncertain = false;  // so it counts only if an edit has caused it
 };
 
 std::vector<mask_state> mask_states(const component& of) {
@@ -158,14 +217,11 @@ std::vector<mask_state> mask_states(const component& of) {
         out.push_back(
             {checksum(each.identity), is_lifted(each, topics_of(of)) ? cause : "", each.is_filter});
     }
-    for (std::size_t index = 0; index < of.smt.size(); ++index) {
-        const auto& step = of.smt[index];
-        for (const auto field : hidden_fields(step)) {
-            const auto cause = fmt::format("a step renames \"{}\" before {} hides it", field,
-                                           short_type(step.type));
-            out.push_back(
-                {checksum(std::string(field)), is_renamed(of, index, field) ? cause : ""});
-        }
+    for (const auto& each : all_hidden_fields(of)) {
+        const bool has_other_name = is_renamed(of, each);
+        const auto cause = fmt::format("a step renames or moves \"{}\" before its mask", each.name);
+        out.push_back({checksum(std::string(each.name)),
+                       has_other_name || is_moved(of, each) ? cause : "", !has_other_name});
     }
     return out;
 }
@@ -184,9 +240,11 @@ std::string check_masks(const std::optional<std::vector<std::string>>& reached,
                         const component& now) {
     for (const auto& each : mask_states(now)) {
         if (each.cause.empty()) continue;
-        if (reached ? std::ranges::count(*reached, each.checksum) == 0 : each.is_filter) continue;
+        if (reached ? std::ranges::count(*reached, each.checksum) == 0 : each.is_uncertain)
+            continue;
         return each.cause +
-               ", so the data that it should leave out would be written; change it, or remove it";
+               ", so data that should be left out would be written; change the mask or filter, or "
+               "remove it";
     }
     return {};
 }

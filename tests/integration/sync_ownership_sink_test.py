@@ -4,7 +4,6 @@ Method: short scenarios (sync_pair.py) that compare the copy with the source's o
 import contextlib
 
 from node import wait_for
-from pipeline_process import weir
 from postgres_capture import component
 from sync_edits import (ITEMS, PLAIN, TOPIC, await_idle_slots, other_database, problem, recovers,
                         refused_reset, reset, snapshot, start_items, stopped)

@@ -36,14 +36,42 @@ TEST(check_masks, refuses_a_router_that_renames_the_topic_first) {
     EXPECT_EQ(routed(R"(shop\.(.*))", ".*users"), "");
 }
 
-TEST(check_masks, refuses_another_prefix_for_an_excluded_field) {
-    const auto excluding = [](const std::string& from) {
+TEST(check_masks, refuses_edits_that_bypass_an_excluded_field) {
+    const auto excluding = [](const std::string& from, std::vector<data::transform_step> steps) {
         std::vector<plugin::component_setting> all = {
             {.name = "field.exclude.list", .items = {"shop.users:email"}}};
-        return component{
+        component out = {
             .kind = component_kind::sink, .settings = {"out", "", std::move(all)}, .from = {from}};
+        out.smt = std::move(steps);
+        return out;
     };
-    EXPECT_NE(check_masks(reached_masks(excluding("shop.*")), excluding("store.*")), "");
+    const auto reached = reached_masks(excluding("shop.*", {}));
+    const auto with = [&](data::transform_step step) {
+        return check_masks(reached, excluding("shop.*", {std::move(step)}));
+    };
+    EXPECT_NE(check_masks(reached, excluding("store.*", {})), "");
+    EXPECT_NE(with({.type = "ByLogicalTableRouter",
+                    .options = {{"topic.regex", "shop.*"}, {"topic.replacement", "all"}}}),
+              "");
+    EXPECT_EQ(with({.type = "RegexRouter", .options = {{"regex", "x"}, {"replacement", "y"}}}), "");
+    EXPECT_NE(with({.type = "ReplaceField$Value", .options = {{"renames", "email:contact"}}}), "");
+    EXPECT_EQ(with({.type = "ReplaceField$Value", .options = {{"renames", "name:title"}}}), "");
+}
+
+TEST(check_masks, refuses_steps_that_move_the_hidden_field) {
+    const auto capture = [](std::vector<data::transform_step> steps) {
+        component out = {.kind = component_kind::source, .type = "postgres"};
+        out.smt = std::move(steps);
+        out.smt.push_back({.type = "MaskField$Value", .options = {{"fields", "email"}}});
+        return out;
+    };
+    const data::transform_step unwrap = {.type = "ExtractNewRecordState"};
+    const data::transform_step flatten = {.type = "Flatten$Value"};
+    const data::transform_step hoist = {.type = "HoistField$Value", .options = {{"field", "row"}}};
+    const auto reached = reached_masks(capture({unwrap}));
+    EXPECT_NE(check_masks(reached, capture({flatten})), "");
+    EXPECT_NE(check_masks(reached, capture({unwrap, hoist})), "");
+    EXPECT_EQ(check_masks(reached, capture({unwrap, flatten})), "");
 }
 
 TEST(check_masks, refuses_a_step_that_renames_the_hidden_field_first) {
