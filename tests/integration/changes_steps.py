@@ -203,6 +203,7 @@ def move(site, component):
     if component.is_present:
         resume(site, component)
         site.nodes.finish_rollout()
+        site.nodes.start()  # REST refuses a name that is in the file of a stopped worker
         component.is_from_rest = not component.is_from_rest
         site.deploy(component.name)
 
