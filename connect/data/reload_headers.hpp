@@ -18,7 +18,7 @@ inline constexpr std::string_view any_topic = "*";
 // On each row of a back-fill with a condition.
 inline constexpr std::string_view partial_load_header = "__weir.partial";
 
-// For a truncate event. That of a TRUNCATE statement has a transaction, and no rows need follow it.
+// Whether a truncate event begins a snapshot. The event of a TRUNCATE statement has a transaction.
 inline bool begins_snapshot(const value& truncate) {
     const auto* source = find_field(truncate, "source");
     const auto* transaction = source == nullptr ? nullptr : find_field(*source, "txId");

@@ -16,7 +16,7 @@
 namespace weir::connect::pipeline {
 namespace {
 
-// Something that leaves out data only in certain topics.
+// A step or an option that leaves out data only in certain topics.
 struct topic_mask {
     std::string identity;
     std::string subject;                // for the message
@@ -154,7 +154,7 @@ struct hidden_field {
     bool is_of_key = false;
 };
 
-// Whether those steps give the field a name that is not hidden.
+// Whether the steps before the mask give the field a name that is not hidden.
 bool is_renamed(const component& of, const hidden_field& field) {
     bool out = false;
     for (const auto& step : std::span(of.smt).first(field.step_count)) {
@@ -169,7 +169,7 @@ bool is_renamed(const component& of, const hidden_field& field) {
     return out;
 }
 
-// Whether those steps move the field into a member, or flatten the event that contains it.
+// Whether the steps before the mask nest the field, or flatten the event that contains it.
 bool is_moved(const component& of, const hidden_field& field) {
     bool is_event = of.kind == component_kind::source && of.type == "postgres" &&
                     of.settings.text("format") != "flat" && !field.is_of_key;
@@ -202,7 +202,7 @@ std::vector<hidden_field> all_hidden_fields(const component& of) {
 struct mask_state {
     std::string checksum;
     std::string cause;          // why it misses its data; empty if it does not
-    bool is_uncertain = false;  // so it counts only if an edit has caused it
+    bool is_uncertain = false;  // no reason to refuse a new component
 };
 
 std::vector<mask_state> mask_states(const component& of) {

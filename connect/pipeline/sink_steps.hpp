@@ -10,7 +10,7 @@ struct sink_filters {
     // must stay the same in all releases.
     std::uint32_t checksum = 0;
     bool hides_values = false;
-    // The fields of the value that it takes for the key. Rows that agree in them become one.
+    // The fields in primary.key.fields. Rows with equal values in them overwrite each other.
     std::vector<std::string> key_fields = {};
 };
 // Steps whose predicate excludes `topic` do not count. Without a topic, all count.

@@ -153,7 +153,7 @@ std::expected<bool, run_end> captured_topics::ends_with_captured_row(
         });
         return true;
     };
-    // A source needs no right to read its topics, so a failure only leaves the question open.
+    // A source may lack Read on its topics, so ignore a failed scan.
     (void)state::scan_partition(
         {.topic = topic,
          .partition = index,
@@ -190,7 +190,7 @@ write_result captured_topics::find_inherited(const suspects& found) {
             unclaimed.erase(each.topic);
         }
     }
-    // A source whose records no ledger accounts for has lost its positions.
+    // If no source lists a topic that Weir has written, its source has lost its positions.
     constexpr std::size_t sampled_topics = 5;
     for (const auto& each : unclaimed | std::views::take(sampled_topics)) {
         const auto is_orphaned = ends_with_captured_row(each);

@@ -46,7 +46,7 @@ class captured_topics {
     void list_unwrapped_changes(const weir_batch& batch);
     void check_ids();
     void find_stale_reader(const std::vector<std::string>& written);
-    // For each of the topics that has records, a partition that has some.
+    // Maps each topic that has records to one of its non-empty partitions.
     using partition_map = std::map<std::string, std::int32_t>;
     std::expected<partition_map, run_end> with_records(const core::topic_list& topics) const;
     std::expected<bool, run_end> ends_with_captured_row(
@@ -58,7 +58,7 @@ class captured_topics {
     const task_setup& setup_;
     record_encoder& encoder_;
     cut_writer& cuts_;
-    // These three have the names that the connector gives.
+    // The next three lists have the topic names from before `smt`.
     core::topic_list loading_;
     core::topic_list partial_;
     core::topic_list unfinished_;

@@ -177,7 +177,7 @@ read_result former_rows::note_outputs() {
     return {};
 }
 
-// A missing topic counts from the second answer on.
+// A topic counts as deleted if its id has changed, or if two answers in a row lack it.
 std::string former_rows::find_deleted_output(const topic_ids& now) {
     std::string out;
     const auto was_missing = std::exchange(missing_output_, {});

@@ -65,7 +65,7 @@ void truncate_watch::check() {
     });
 }
 
-// A view takes a topic for one table. The Postgres sink tells tables apart by their names, and
+// A view treats a topic as one table. The Postgres sink tells tables apart by their names, and
 // those of the exact format also by their source.
 truncate_watch::verdict truncate_watch::judge(const core::table_topics::truncate& written) {
     using enum core::table_topics::erasure;

@@ -171,8 +171,8 @@ database_result<void> table_notes::load() {
         auto note = table_note::from_json(each.definition);
         const auto name = key_of(each);
         if (!note.flaw.empty()) flawed_.insert(name);
-        // find() comes only with the first record of a topic that a router names. Whether such a
-        // topic has left is not known.
+        // Behind a router, find() runs only at a topic's first record, so check the copy without
+        // it. Do not if `from` has lost a topic, because that may be this one.
         const auto target = options_.target_of({each.topic, each.source.schema, each.source.table});
         const bool is_checked = topics->dropped.empty() && !topics->read.contains(each.topic) &&
                                 target == each.target && !each.source.table.empty() &&

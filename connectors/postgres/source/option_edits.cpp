@@ -173,7 +173,7 @@ std::uint32_t hidden_by_rule(const column& field, const column_change* change) {
     return std::max(rule.value() & ~column_bits, column_bits + 1) | number;
 }
 
-// An excluded column hides all that any rule has hidden of it.
+// Excluding a column hides at least as much as any former rule for it.
 bool still_hides(const table_form& now, std::uint32_t item) {
     return std::ranges::any_of(
         now.hidden, [&](auto each) { return each == item || each == (item & column_bits); });
@@ -316,7 +316,7 @@ std::string add_activities(const source_settings& settings, const record_forms& 
             was->second.hidden = form->second.hidden;
         }
         was->second.skipped |= activity.skipped;
-        // A step drops those that the connector has written.
+        // The connector has written these deletes, but a step may have dropped them.
         if (activity.has_deletes) was->second.skipped |= form->second.skipped & operation_bit('d');
     }
     return flaw;

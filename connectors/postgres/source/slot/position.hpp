@@ -87,7 +87,7 @@ struct earlier_events {
     // False if an earlier release began the position; such a table then gets only a warning.
     bool reports_unrepaired = false;
     // Tables whose latest read of all rows was stopped or paused, or has failed. True: it was
-    // resumed, and does not count, because its first rows may have been lost in between.
+    // resumed. It still stays unfinished, because its first rows may have been lost meanwhile.
     std::map<std::string, bool> unfinished = {};
 
     bool operator==(const earlier_events&) const = default;
