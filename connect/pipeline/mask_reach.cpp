@@ -127,9 +127,10 @@ bool is_lifted(const topic_mask& mask, const std::vector<std::string>& topics) {
 
 std::vector<std::string_view> hidden_fields(const data::transform_step& step) {
     std::vector<std::string_view> out;
+    if (!hides_values(step)) return out;
     for (const auto* option : {"fields", "exclude", "blacklist"}) {
         for (const auto item : base::split(kafka::value_of(step.options, option), ',')) {
-            if (hides_values(step) && !base::trim(item).empty()) out.push_back(base::trim(item));
+            if (!base::trim(item).empty()) out.push_back(base::trim(item));
         }
     }
     return out;

@@ -12,11 +12,11 @@ inline constexpr const char* avro_values_setting = "node.avro_values";
 inline constexpr const char* key_settings_prefix = "node.key_";
 // For any source: a text, the name of its key converter, unless that is `auto` or `json`.
 inline constexpr const char* key_converter_setting = "node.key_converter";
-// For any source with `smt` steps that change its keys or leave out data: a JSON array with an
-// object for each step that matters. `key` is the checksum of a step that changes keys, `field`
-// that of one that changes a field of which a later step makes the key, and `omits` that of one
-// that hides values or drops records. `deletes` is true if it drops deletes, and `routes` if it may
-// change the topic. `topics` and `negate` are those of its TopicNameMatches predicate.
+// For a source whose `smt` changes keys or leaves out data: a JSON array with an object per step.
+// A step has the checksum `key` if it changes keys, and `omits` if it hides values or drops
+// records. It has the checksum `field` if it changes a field that a later step copies to the key.
+// `deletes` is true if the step drops deletes, and `routes` if it may change the topic. `topics`
+// and `negate` come from its TopicNameMatches predicate.
 inline constexpr const char* key_steps_setting = "node.key_steps";
 // For any source: present if its key converter writes decimals as JSON numbers.
 inline constexpr const char* key_decimals_setting = "node.key_decimals";

@@ -165,13 +165,18 @@ void report_abandoned(const sdk::change& change, const target_name& table) {
                   "if nothing needs it, run: DROP TABLE " + table.quoted());
 }
 
+void report_left_rows(const sdk::change& change, const target_name& table,
+                      const std::string& remedy) {
+    change.report(WEIR_EFFECT_LEFTOVER,
+                  "table " + table.text() + " keeps the rows of a topic that has left `from`",
+                  remedy);
+}
+
 // For a table whose topics have left `from`, or go elsewhere.
 void report_unfed(const sdk::change& change, const written_table& table,
                   const std::string& remedy) {
     if (!table.may_get_other_topic) return report_abandoned(change, table.name);
-    change.report(WEIR_EFFECT_LEFTOVER,
-                  "table " + table.name.text() + " keeps the rows of a topic that has left `from`",
-                  "if another topic now goes there, " + remedy);
+    report_left_rows(change, table.name, "if another topic now goes there, " + remedy);
 }
 
 // Empty if the sink may be reset.
@@ -254,10 +259,7 @@ void report_edit(const sdk::change& change, const sink_options& options, const s
             report_unfed(change, table,
                          "the sink may stop at it; afterwards delete those rows and " + reset);
         } else if (std::ranges::any_of(table.left_topics, was_read)) {
-            change.report(
-                WEIR_EFFECT_LEFTOVER,
-                "table " + table.name.text() + " keeps the rows of a topic that has left `from`",
-                "to remove them, afterwards " + reset);
+            report_left_rows(change, table.name, "to remove them, afterwards " + reset);
         }
     }
     for (const auto& each : state.notes) {

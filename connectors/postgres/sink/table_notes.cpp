@@ -371,12 +371,17 @@ void table_notes::note_writer(noted_table& table, std::string writer, std::strin
 
 // Later rows may come first, from other topics that a router merges with this one.
 void table_notes::note_dropped_truncate(std::string_view topic, std::int64_t truncate_ms) {
-    for (auto& [name, table] : tables_) {
-        const auto& feed = table.stored;
-        if (feed.topic != topic && topic != connect::data::any_topic) continue;
-        if (feed.source.table.empty() && table.note.is_written &&
-            table.note.oldest_row_ms < truncate_ms)
+    const auto mark = [&](noted_table& table) {
+        if (table.note.is_written && table.note.oldest_row_ms < truncate_ms)
             set(table, &table_note::has_skipped_reload);
+    };
+    if (topic != connect::data::any_topic) {
+        const auto found = tables_.find({std::string(topic), "", ""});
+        if (found != tables_.end()) mark(found->second);
+        return;
+    }
+    for (auto& [name, table] : tables_) {
+        if (table.stored.source.table.empty()) mark(table);
     }
 }
 
