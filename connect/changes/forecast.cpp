@@ -10,11 +10,13 @@
 #include "connect/kafka/offsets.hpp"
 #include "connect/offsets/source_offsets.hpp"
 #include "connect/pipeline/difference.hpp"
+#include "connect/pipeline/reader_masks.hpp"
 #include "connect/pipeline/sink_steps.hpp"
 #include "connect/pipeline/stale_readers.hpp"
 #include "connect/pipeline/step_facts.hpp"
 #include "connect/pipeline/view_check.hpp"
 #include "connect/state/durable_store.hpp"
+#include "connect/worker/captured_topics.hpp"
 #include "connect/worker/group_offsets.hpp"
 #include "connect/worker/state_owner.hpp"
 #include "connect/worker/view_plan.hpp"
@@ -83,6 +85,13 @@ void add_capture_steps(const component& before, const component& now, component_
             {effect_kind::loss,
              "if a router now gives a table another topic, that topic lacks the changes so far",
              "afterwards " + reset_command(now)});
+    }
+    if (drops_truncates(before) != drops_truncates(now)) {
+        into.add(
+            {effect_kind::leftover,
+             "its topics get both rows and change events, which a Postgres sink writes to "
+             "different tables unless it has `table`",
+             "afterwards delete the topics, " + reset_command(now) + ", and reset their readers"});
     }
     const auto is_new_filter = [&](const data::transform_step& step) {
         return pipeline::is_filter(step) && std::ranges::count(before.smt, step) == 0;
@@ -266,6 +275,19 @@ void forecast_source(const component_edit& edit, component_plan& into) {
               "to read from the start instead, " + reset_command(*edit.now->component)});
 }
 
+void find_former_topics(const component_edit& edit, component_plan& into) {
+    const auto& now = *edit.now->component;
+    if (now.kind != component_kind::source || now.type != "postgres") {
+        if (edit.before) into.former_topics = named_outputs(*edit.before->component);
+        return;
+    }
+    const offsets::access to(*edit.now);
+    const auto ledgers = worker::read_all_table_topics(
+        {.client = to.client(), .component = {}, .timeout = to.time_left()});
+    if (!ledgers) return into.add({effect_kind::unknown, ledgers.error().text});
+    into.former_topics = worker::former_topics_of(now.state_name(), *ledgers);
+}
+
 }  // namespace
 
 // Only a view takes back what it has written.
@@ -319,6 +341,7 @@ void doubt_readers(const std::vector<component>& components, std::vector<compone
         return *std::ranges::find(plans.rbegin(), plans.rend(), each.name, &component_plan::name);
     };
     const auto is_sql = [](const std::string& change) { return change.starts_with("sql:"); };
+    const auto is_output = [](const std::string& change) { return change.starts_with("to:"); };
     const auto misfits = [](const effect& each) { return each.misfits_columns; };
     for (const auto& writer : components) {
         if (writer.routes.empty() || std::ranges::none_of(plan_of(writer).changes, is_sql))
@@ -327,11 +350,14 @@ void doubt_readers(const std::vector<component>& components, std::vector<compone
         const auto is_written = [&](const auto& route) { return writes_topic(writer, route.from); };
         for (const auto& reader : components) {
             if (masks_results_of(reader, writer)) {
+                const bool has_new_output = std::ranges::any_of(plan_of(writer).changes, is_output);
                 plan_of(reader).add(
                     {effect_kind::unknown,
                      fmt::format("transform.{} changes its input; if that renames a column that "
-                                 "`smt` hides, its clear values are written",
-                                 writer.name)});
+                                 "`smt` hides, {}",
+                                 writer.name,
+                                 has_new_output ? "its clear values are written"
+                                                : "the sink stops until it hides the new name")});
             }
             if (&reader == &writer || std::ranges::none_of(reader.routes, is_written)) continue;
             auto& plan = plan_of(reader);
@@ -363,6 +389,7 @@ component_plan forecast(const component_edit& edit) {
     for (const auto& each : effects.value_or(std::vector<effect>()))
         out.add(each);
     if (!edit.now || out.outcome == action::refused) return out;
+    find_former_topics(edit, out);
     const auto& now = *edit.now->component;
     if (now.is_stateful && edit.is_reset) {
         forecast_view_reset(*edit.now, out);

@@ -6,7 +6,7 @@
 
 #include "base/text/ascii.hpp"
 #include "base/text/lists.hpp"
-#include "connect/pipeline/stale_readers.hpp"
+#include "connect/pipeline/reader_masks.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
 #include "connect/pipeline/view_check.hpp"
 
@@ -317,6 +317,17 @@ bool component_graph::feeds_a_table(const std::string& transform) const {
     const std::lock_guard lock(mutex_);
     const auto found = by_name_.find(transform);
     return found != by_name_.end() && pipeline::feeds_a_table(all(), *found->second);
+}
+
+pipeline::topic_shape component_graph::shape_of(const std::string& topic) const {
+    const std::lock_guard lock(mutex_);
+    return pipeline::shape_of(all(), topic);
+}
+
+std::string component_graph::check_reader_masks(
+    const pipeline::component& writer, std::span<const pipeline::former_topic> former) const {
+    const std::lock_guard lock(mutex_);
+    return pipeline::check_reader_masks(all(), writer, former);
 }
 
 pipeline::topic_users component_graph::users_of(source_topic wanted) const {

@@ -65,6 +65,10 @@ member::member(driver_options given, const identity& self)
     worker.users_of = [this](const auto& source, const auto& topic) {
         return components.graph()->users_of({.source = source, .topic = topic});
     };
+    worker.shape_of = [this](const auto& topic) { return components.graph()->shape_of(topic); };
+    worker.check_reader_masks = [this](const auto& writer, const auto& former) {
+        return components.graph()->check_reader_masks(writer, former);
+    };
     if (!worker.worker_id.empty()) {
         worker.owners = std::make_shared<stores::owner_store>(log_options_of(worker, "weir-owners"),
                                                               options.group);

@@ -5,6 +5,7 @@
 #include "connect/limits/timed_call.hpp"
 #include "connect/pipeline/difference.hpp"
 #include "connect/pipeline/mask_reach.hpp"
+#include "connect/pipeline/reader_masks.hpp"
 
 namespace weir::connect::herder {
 namespace {
@@ -129,6 +130,14 @@ void add_reader_effects(const std::vector<local_ptr>& before, pipeline::componen
         if (!by_name.contains(former.name) && !by_state.contains(former.state_name()))
             now.push_back(&former);
     }
+    for (const auto* each : now) {
+        auto* plan = by_name[each->name];
+        if (plan == nullptr || plan->former_topics.empty()) continue;
+        auto why = pipeline::check_reader_masks(now, *each, plan->former_topics);
+        if (why.empty() || plan->outcome == action::refused) continue;
+        plan->effects.clear();
+        plan->add({effect_kind::refusal, std::move(why)});
+    }
     for (const auto& each : before) {
         const auto& former = *each->component;
         const auto* successor = by_state[former.state_name()];
@@ -187,9 +196,9 @@ std::vector<component_plan> requests::plan_edit(const local_ptr& before,
         refusal = pipeline::check_former_name(was, *edit.now->component);
     }
     if (edit.now && refusal.empty()) {
-        const auto reached =
-            edit.before ? std::optional(reached_masks(*before->component)) : std::nullopt;
-        refusal = pipeline::check_masks(reached, *edit.now->component);
+        const auto listed =
+            edit.before ? list_masks(*before->component) : std::vector<std::string>();
+        refusal = pipeline::check_masks(listed, *edit.now->component);
     }
     if (refusal.empty()) {
         const bool is_removal = !edit.now;
@@ -314,7 +323,7 @@ std::vector<component_plan> requests::plan_request(const local_ptr& before,
         now.push_back(&given);
     }
     auto out = plan_edit(before, std::move(target), until);
-    if (before) add_reader_effects(self_.components.loaded(), std::move(now), out);
+    add_reader_effects(self_.components.loaded(), std::move(now), out);
     return out;
 }
 

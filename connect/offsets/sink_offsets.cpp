@@ -108,12 +108,7 @@ kafka::client_result<void> write_group(const access& to, const offset_list& want
         if (!done) return done;
     }
     if (moved.empty()) return {};
-    auto options = to.client();
-    options.settings.emplace_back("group.id", group);
-    const auto client = kafka::group_consumer::create(std::move(options), {},
-                                                      {.client = kafka::client_choice::librdkafka});
-    if (!client) return std::unexpected(client.error());
-    return (*client)->commit(moved, to.time_left());
+    return worker::commit_offsets(to.client(), group, moved, to.time_left());
 }
 
 // The sink has not delivered the records that it is moved past.

@@ -36,26 +36,6 @@ std::string prefix_of(const std::string& pattern) {
     return pattern.substr(0, pattern.find_first_of(".?"));
 }
 
-// Nothing if a router's result does not follow from the topic alone.
-std::optional<std::string> routed_name(std::span<const data::transform_step> steps,
-                                       std::string topic) {
-    for (const auto& step : steps) {
-        if (!is_router(step)) continue;
-        const bool is_logical = step.type.contains("Logical");
-        const auto option = [&](const std::string& name) {
-            return kafka::value_of(step.options, is_logical ? "topic." + name : name);
-        };
-        const bool is_known = is_logical || step.type.ends_with("RegexRouter");
-        const auto regex = base::java_regex::of_pattern(option("regex"));
-        if (!is_known || !step.predicate.empty() || !regex) return {};
-        if (!regex->matches(topic)) continue;
-        std::string renamed;
-        regex->replace_first(topic, option("replacement"), renamed);
-        topic = std::move(renamed);
-    }
-    return topic;
-}
-
 // Tries the topic names that the definition spells out, in `from` or in the predicate.
 bool is_diverted(const component& of, std::size_t index, const std::vector<std::string>& patterns) {
     const auto predicate =
@@ -76,8 +56,7 @@ bool is_diverted(const component& of, std::size_t index, const std::vector<std::
 
 // The items of the Postgres sink's field.exclude.list, each "FIELD" or "TOPIC:FIELD".
 std::span<const std::string> excluded_fields(const component& of) {
-    const auto* found = of.settings.find("field.exclude.list");
-    return found != nullptr ? std::span(found->items) : std::span<const std::string>();
+    return list_of(of, "field.exclude.list");
 }
 
 std::vector<topic_mask> masks_of(const component& of) {
@@ -123,17 +102,6 @@ bool is_lifted(const topic_mask& mask, const std::vector<std::string>& topics) {
         }
     }
     return fits_other_prefix;
-}
-
-std::vector<std::string_view> hidden_fields(const data::transform_step& step) {
-    std::vector<std::string_view> out;
-    if (!hides_values(step)) return out;
-    for (const auto* option : {"fields", "exclude", "blacklist"}) {
-        for (const auto item : base::split(kafka::value_of(step.options, option), ',')) {
-            if (!base::trim(item).empty()) out.push_back(base::trim(item));
-        }
-    }
-    return out;
 }
 
 std::string_view field_in(std::string_view excluded) {
@@ -200,10 +168,12 @@ std::vector<hidden_field> all_hidden_fields(const component& of) {
     return out;
 }
 
+constexpr char missed_mark = '!';
+
 struct mask_state {
     std::string checksum;
     std::string cause;          // why it misses its data; empty if it does not
-    bool is_uncertain = false;  // no reason to refuse a new component
+    bool is_uncertain = false;  // no reason to refuse a new mask
 };
 
 std::vector<mask_state> mask_states(const component& of) {
@@ -229,19 +199,22 @@ std::vector<mask_state> mask_states(const component& of) {
 
 }  // namespace
 
-std::vector<std::string> reached_masks(const component& of) {
+std::vector<std::string> list_masks(const component& of) {
     std::vector<std::string> out;
-    for (auto& each : mask_states(of)) {
-        if (each.cause.empty()) out.push_back(std::move(each.checksum));
+    for (const auto& each : mask_states(of)) {
+        out.push_back(each.cause.empty() ? each.checksum : missed_mark + each.checksum);
     }
     return out;
 }
 
-std::string check_masks(const std::optional<std::vector<std::string>>& reached,
-                        const component& now) {
+std::string check_masks(const std::vector<std::string>& listed, const component& now) {
     for (const auto& each : mask_states(now)) {
         if (each.cause.empty()) continue;
-        if (reached ? std::ranges::count(*reached, each.checksum) == 0 : each.is_uncertain)
+        const auto is_listed = [&](const std::string& text) {
+            return std::ranges::count(listed, text) > 0;
+        };
+        if (!is_listed(each.checksum) &&
+            (each.is_uncertain || is_listed(missed_mark + each.checksum)))
             continue;
         return each.cause +
                ", so data that should be left out would be written; change the mask or filter, or "

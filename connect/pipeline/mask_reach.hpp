@@ -6,13 +6,12 @@
 
 namespace weir::connect::pipeline {
 
-// Checksums of its masks and topic filters, except those that miss their data already. Workers
-// store them.
-std::vector<std::string> reached_masks(const component& of);
+// Checksums of its masks and topic filters, with "!" before those that miss their data already.
+// Workers store them.
+std::vector<std::string> list_masks(const component& of);
 
-// Why `now` may not run after a definition with these reached masks; empty if it may. A new
-// component has no list, and may be a renamed one.
-std::string check_masks(const std::optional<std::vector<std::string>>& reached,
-                        const component& now);
+// Why `now` may not run after a definition with the listed masks; empty if it may. A mask that is
+// not listed counts as new, so a worker with an outdated list refuses the edit too.
+std::string check_masks(const std::vector<std::string>& listed, const component& now);
 
 }  // namespace weir::connect::pipeline

@@ -1,8 +1,10 @@
 #include "connect/pipeline/sink_steps.hpp"
 
 #include <algorithm>
+#include <map>
 
 #include "base/crc32c.hpp"
+#include "base/text/ascii.hpp"
 #include "base/text/lists.hpp"
 #include "connect/pipeline/step_facts.hpp"
 #include "connect/pipeline/view_check.hpp"
@@ -21,9 +23,9 @@ bool excludes_topic(const data::transform_step& step, std::string_view topic) {
 sink_filters filters_of(const component& sink, std::string_view topic) {
     sink_filters out;
     std::string text = sink.settings.text("insert.mode") == "update" ? "update" : "";
-    const auto* fields = sink.settings.find("primary.key.fields");
-    if (fields != nullptr && sink.settings.text("primary.key.mode") == "record_value")
-        out.key_fields = fields->items;
+    const auto fields = list_of(sink, "primary.key.fields");
+    if (sink.settings.text("primary.key.mode") == "record_value")
+        out.key_fields.assign(fields.begin(), fields.end());
     std::ranges::sort(out.key_fields);
     text += base::join(out.key_fields, ",");
     for (const auto& step : sink.smt) {
@@ -37,6 +39,44 @@ sink_filters filters_of(const component& sink, std::string_view topic) {
         if (is_router(step)) topic = {};
     }
     if (!text.empty()) out.checksum = base::crc32c(base::as_bytes(text)) | 1U;
+    return out;
+}
+
+std::vector<std::string> excluded_fields_in(const component& sink, const std::string& topic) {
+    std::vector<std::string> out;
+    const auto routed = routed_name(sink.smt, topic);
+    for (const auto& each : list_of(sink, "field.exclude.list")) {
+        const auto colon = each.find(':');
+        if (colon == each.npos || !routed || each.substr(0, colon) == *routed)
+            out.push_back(each.substr(colon + 1));
+    }
+    return out;
+}
+
+std::vector<std::string> hidden_inputs(const component& sink, std::string_view topic) {
+    std::vector<std::string> out;
+    std::map<std::string_view, std::string_view> input_names;  // by the name after the steps so far
+    if (!list_of(sink, "field.include.list").empty()) return out;
+    for (std::size_t index = 0; index < sink.smt.size(); ++index) {
+        const auto& step = sink.smt[index];
+        const auto routed = routed_name(std::span(sink.smt).first(index), std::string(topic));
+        if (step.type.ends_with("$Key") || excludes_topic(step, routed.value_or(""))) continue;
+        if (keeps_listed_fields(step)) return {};
+        for (auto name : hidden_fields(step)) {
+            if (input_names.contains(name)) out.emplace_back(input_names[name]);
+            out.emplace_back(name);
+            // After Flatten, the column of an event has this prefix.
+            if (name.starts_with("after.") || name.starts_with("after_"))
+                out.emplace_back(name.substr(std::string_view("after.").size()));
+        }
+        for (const auto pair : base::split(kafka::value_of(step.options, "renames"), ',')) {
+            const auto colon = pair.find(':');
+            input_names[base::trim(pair.substr(colon + 1))] = base::trim(pair.substr(0, colon));
+        }
+    }
+    std::ranges::copy(excluded_fields_in(sink, std::string(topic)), std::back_inserter(out));
+    std::ranges::sort(out);
+    out.erase(std::ranges::unique(out).begin(), out.end());
     return out;
 }
 

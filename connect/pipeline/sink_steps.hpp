@@ -1,4 +1,4 @@
-// sink_steps: what the options of a Postgres sink do to the changes of one topic. Pure.
+// sink_steps: what the options of a sink do to the changes of one topic. Pure.
 #pragma once
 
 #include "connect/pipeline/pipeline.hpp"
@@ -15,6 +15,12 @@ struct sink_filters {
 };
 // Steps whose predicate excludes `topic` do not count. Without a topic, all count.
 sink_filters filters_of(const component& sink, std::string_view topic = {});
+
+// The items of field.exclude.list that may apply to this input.
+std::vector<std::string> excluded_fields_in(const component& sink, const std::string& topic);
+// The fields of the topic's rows that the sink hides. Empty if the sink writes only listed fields,
+// because a renamed one is then left out anyway.
+std::vector<std::string> hidden_inputs(const component& sink, std::string_view topic);
 
 // Whether the table of a record follows from its topic after the steps, and all records of an input
 // get the same one.

@@ -25,11 +25,6 @@ std::string routed_pattern(const data::transform_step& step) {
     return is_router(step) ? "*" : "";
 }
 
-std::span<const std::string> list_of(const component& source, std::string_view option) {
-    const auto* found = source.settings.find(option);
-    return found != nullptr ? std::span(found->items) : std::span<const std::string>();
-}
-
 // Whether Debezium's lists KIND.include.list and KIND.exclude.list leave the name out. An
 // expression that does not compile, because it contained a comma, leaves out nothing.
 bool lists_exclude(const component& source, const std::string& kind, std::string_view name) {
@@ -83,12 +78,6 @@ bool keeps_rows(const component& reader) {
     return reader.is_stateful || (reader.kind == component_kind::sink && reader.type == "postgres");
 }
 
-bool reads(const component& reader, const std::string& input, const std::string& topic) {
-    if (has_wildcard(topic)) return patterns_meet(input, topic);
-    return base::glob_matches(input, topic) &&
-           (reader.from_regex.empty() || reader.from_matcher.matches_whole(topic));
-}
-
 // The first view or copy that the records of this input reach; null if there is none.
 const component* find_keeper(const component_list& all, const component& reader,
                              const std::string& input, std::set<std::string>& seen) {
@@ -121,7 +110,57 @@ std::string unwritten_topic(const component_list& all, const component& reader,
     return {};
 }
 
+// Whether the SQL has a column `AS _value`, which becomes the whole value of a result.
+bool selects_value(const std::string& sql) {
+    static const auto alias =
+        base::regex::compile(R"((?s).*\bas\s+"?_value\b.*)", {.ignores_case = true});
+    return alias->matches_whole(sql);
+}
+
+bool selects_all(const std::string& sql) {
+    static const auto star =
+        base::regex::compile(R"((?s).*(select|all|[,.])\s*\*.*)", {.ignores_case = true});
+    return star->matches_whole(sql);
+}
+
+// Null if none or several may write the topic.
+const component* only_writer(const component_list& all, const std::string& topic) {
+    for (const bool counts_any : {false, true}) {
+        const auto writes_it = [&](const component* each) {
+            return may_write(*each, topic, counts_any);
+        };
+        const auto count = std::ranges::count_if(all, writes_it);
+        if (count > 0) return count == 1 ? *std::ranges::find_if(all, writes_it) : nullptr;
+    }
+    return nullptr;
+}
+
 }  // namespace
+
+bool reads(const component& reader, const std::string& input, const std::string& topic) {
+    if (has_wildcard(topic)) return patterns_meet(input, topic);
+    return base::glob_matches(input, topic) &&
+           (reader.from_regex.empty() || reader.from_matcher.matches_whole(topic));
+}
+
+topic_shape shape_of(const component_list& all, const std::string& topic) {
+    using enum topic_shape;
+    auto input = topic;
+    // Stateless SQL may read its own output.
+    for (std::size_t depth = 0; depth < all.size() && !has_wildcard(input); ++depth) {
+        const auto* writer = only_writer(all, input);
+        if (writer == nullptr) return unknown;
+        if (writer->routes.empty()) return keeps_tables_apart(*writer) ? one_table : unknown;
+        if (selects_value(writer->stream.sql)) return unknown;
+        if (writer->is_stateful) return input == writer->late_topic ? unknown : one_table;
+        const auto& routes = writer->routes;
+        if (std::ranges::count(routes, input, &data::stream_route::to) != 1) return unknown;
+        // With SELECT *, the results have the fields of the input.
+        if (!selects_all(writer->stream.sql)) return one_table;
+        input = std::ranges::find(routes, input, &data::stream_route::to)->from;
+    }
+    return unknown;
+}
 
 std::vector<std::string> output_patterns(const component& writer) {
     std::vector<std::string> out;

@@ -15,6 +15,10 @@ std::vector<std::string> output_patterns(const component& writer);
 // `topic` may be a pattern. The lists of tables of a Postgres source count.
 bool may_write(const component& writer, const std::string& topic);
 
+// Whether this item of its `from` gives it the topic, which may be a pattern.
+bool reads(const component& reader, const std::string& input, const std::string& topic);
+
+topic_shape shape_of(const component_list& all, const std::string& topic);
 topic_users users_of(const component_list& all, const component& source, const std::string& topic);
 
 // Lists the transforms downstream of `writer`, in breadth-first order.

@@ -4,6 +4,9 @@
 
 #include <algorithm>
 
+#include "base/text/ascii.hpp"
+#include "base/text/java_regex.hpp"
+#include "base/text/lists.hpp"
 #include "connect/kafka/client.hpp"
 
 namespace weir::connect::pipeline {
@@ -33,6 +36,46 @@ bool is_filter(const data::transform_step& step) {
 
 bool tests_topic(const data::transform_step& step) {
     return step.predicate.ends_with("TopicNameMatches");
+}
+
+std::optional<std::string> routed_name(std::span<const data::transform_step> steps,
+                                       std::string topic) {
+    for (const auto& step : steps) {
+        if (!is_router(step)) continue;
+        const bool is_logical = step.type.contains("Logical");
+        const auto option = [&](const std::string& name) {
+            return kafka::value_of(step.options, is_logical ? "topic." + name : name);
+        };
+        const bool is_known = is_logical || step.type.ends_with("RegexRouter");
+        const auto regex = base::java_regex::of_pattern(option("regex"));
+        if (!is_known || !step.predicate.empty() || !regex) return {};
+        if (!regex->matches(topic)) continue;
+        std::string renamed;
+        regex->replace_first(topic, option("replacement"), renamed);
+        topic = std::move(renamed);
+    }
+    return topic;
+}
+
+std::vector<std::string_view> hidden_fields(const data::transform_step& step) {
+    std::vector<std::string_view> out;
+    if (!hides_values(step)) return out;
+    for (const auto* option : {"fields", "exclude", "blacklist"}) {
+        for (const auto item : base::split(kafka::value_of(step.options, option), ',')) {
+            if (!base::trim(item).empty()) out.push_back(base::trim(item));
+        }
+    }
+    return out;
+}
+
+bool keeps_listed_fields(const data::transform_step& step) {
+    return hides_values(step) && (!kafka::value_of(step.options, "include").empty() ||
+                                  !kafka::value_of(step.options, "whitelist").empty());
+}
+
+std::span<const std::string> list_of(const component& of, std::string_view option) {
+    const auto* found = of.settings.find(option);
+    return found != nullptr ? std::span(found->items) : std::span<const std::string>();
 }
 
 std::string step_text(const data::transform_step& step, bool includes_predicate) {

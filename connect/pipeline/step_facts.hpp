@@ -1,6 +1,8 @@
 // step_facts: what the type and the options of an `smt` step say about it. Pure.
 #pragma once
 
+#include <span>
+
 #include "connect/pipeline/pipeline.hpp"
 
 namespace weir::connect::pipeline {
@@ -17,6 +19,16 @@ bool hides_values(const data::transform_step& step);
 bool is_filter(const data::transform_step& step);
 // Whether its predicate is TopicNameMatches.
 bool tests_topic(const data::transform_step& step);
+// The fields that it masks or excludes.
+std::vector<std::string_view> hidden_fields(const data::transform_step& step);
+// ReplaceField with `include`.
+bool keeps_listed_fields(const data::transform_step& step);
+
+// The topic after these steps; nothing if a router's result does not follow from the topic alone.
+std::optional<std::string> routed_name(std::span<const data::transform_step> steps,
+                                       std::string topic);
+// The items of a connector's option; empty if it is not set.
+std::span<const std::string> list_of(const component& of, std::string_view option);
 
 // Its type and its options, except those that choose a topic. Checksums of this text are stored,
 // so it must stay the same in all releases.

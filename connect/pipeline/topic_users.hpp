@@ -1,10 +1,24 @@
 // topic_users: the components that write or read a topic, as far as a task needs to know them.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
 namespace weir::connect::pipeline {
+
+struct component;
+
+// `one_table`: one table or SQL statement writes the topic, so only an edit or a migration changes
+// the fields of its records.
+enum class topic_shape : std::uint8_t { unknown, one_table };
+
+// A topic that a component has written.
+struct former_topic {
+    std::string name;    // before the writer's `smt`
+    std::string topic;   // after it
+    bool is_own = true;  // false: that of another source, which this one may replace
+};
 
 struct topic_users {
     struct source {

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/text/ascii.hpp"
+#include "connect/pipeline/step_facts.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
 
 namespace weir::connect::pipeline {
@@ -230,6 +231,18 @@ bool hides_operations(const component& source) {
     return unwraps_rows(source) &&
            !option_of(*std::ranges::find_if(source.smt, is_unwrapping), "add.fields")
                 .contains("op");
+}
+
+bool keeps_tables_apart(const component& source) {
+    const auto mixes = [](const data::transform_step& step) {
+        if (step.type.ends_with("RegexRouter")) return !keeps_topics_apart(step);
+        // A column with JSON may have any fields.
+        const bool extracts_column =
+            step.type.ends_with("ExtractField$Value") && option_of(step, "field") != "after";
+        return is_router(step) || extracts_column;
+    };
+    return is_capture(source) && !may_merge_tables(source) &&
+           std::ranges::none_of(source.smt, mixes);
 }
 
 bool leaves_out_deletes(const data::transform_step& step) {

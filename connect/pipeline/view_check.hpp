@@ -19,6 +19,9 @@ bool unwraps_rows(const component& source);
 // The same, and those rows do not say whether they are updates.
 bool hides_operations(const component& source);
 
+// Whether it is a capture that writes the rows of each table to a topic of their own.
+bool keeps_tables_apart(const component& source);
+
 // Whether the step unwraps events, and drops both a delete and its tombstone.
 bool leaves_out_deletes(const data::transform_step& step);
 // Whether it is a capture whose truncate events may not reach its topics.

@@ -63,6 +63,13 @@ std::optional<plugin::component_setting> setting_of(const json& from,
     return out;
 }
 
+std::vector<std::string> texts_of(const json& list) {
+    std::vector<std::string> out;
+    for (const auto& each : list.items())
+        out.emplace_back(each.string());
+    return out;
+}
+
 std::optional<seen_component> component_of(const json& from) {
     seen_component out;
     const auto kind = from["kind"].string();
@@ -70,9 +77,10 @@ std::optional<seen_component> component_of(const json& from) {
     out.kind = kind == "source" ? pipeline::component_kind::source : pipeline::component_kind::sink;
     if (kind == "transform") out.kind = pipeline::component_kind::transform;
     out.group = from["group"].string();
+    out.offsets_group = from["offsets_group"].string();
     out.was = from["was"].string();
-    for (const auto& each : from["masks"].items())
-        out.masks.emplace_back(each.string());
+    if (from["masks"].is_array()) out.masks = texts_of(from["masks"]);
+    out.outputs = texts_of(from["outputs"]);
     out.type = from["type"].string();
     out.data_dir = from["data_dir"].string();
     out.file = from["file"].string();
@@ -97,8 +105,10 @@ std::string line_of(const std::string& key, const seen_component& of) {
                                {"began_earlier", of.began_earlier},
                                {"settings", settings.is_array() ? settings : json::array()}});
     if (!of.group.empty()) entry.set("group", of.group);
+    if (!of.offsets_group.empty()) entry.set("offsets_group", of.offsets_group);
     if (!of.was.empty()) entry.set("was", of.was);
-    if (!of.masks.empty()) entry.set("masks", json::array_of(of.masks));
+    if (of.masks) entry.set("masks", json::array_of(*of.masks));
+    if (!of.outputs.empty()) entry.set("outputs", json::array_of(of.outputs));
     return json(key).dump() + ": " + entry.dump();
 }
 

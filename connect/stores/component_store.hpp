@@ -27,13 +27,16 @@ namespace weir::connect::stores {
 struct seen_component {
     pipeline::component_kind kind = pipeline::component_kind::source;
     std::string type;
-    std::string settings;        // a JSON array, for from_text()
-    std::string data_dir;        // the component's own
-    std::string file;            // the pipeline file that has it; empty: not known
-    bool began_earlier = false;  // a sink that an earlier release began
-    std::string group = {};      // of a stateful transform; others are stored only with `was`
-    std::string was = {};        // the option
-    std::vector<std::string> masks = {};  // see pipeline::reached_masks()
+    std::string settings;            // a JSON array, for from_text()
+    std::string data_dir;            // the component's own
+    std::string file;                // the pipeline file that has it; empty: not known
+    bool began_earlier = false;      // a sink that an earlier release began
+    std::string group = {};          // of a stateful transform
+    std::string was = {};            // the option
+    std::string offsets_group = {};  // of a stateless transform
+    // See pipeline::list_masks(). Earlier releases did not store it.
+    std::optional<std::vector<std::string>> masks = {};
+    std::vector<std::string> outputs = {};  // see pipeline::named_outputs()
 
     // Otherwise only its names are known.
     bool has_run() const { return !type.empty(); }

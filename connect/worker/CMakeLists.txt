@@ -1,6 +1,6 @@
 weir_library(weir_worker_core core/supervision.cpp core/offset_tracker.cpp core/sink_progress.cpp
   core/lasting_problem.cpp core/lost_input.cpp core/step_queues.cpp core/cut_reader.cpp
-  core/stream_order.cpp
+  core/stream_order.cpp core/field_history.cpp
   COLD core/cut_format.cpp core/step_schedule.cpp core/silence.cpp core/memory_ledger.cpp
        core/commit_mark.cpp
        core/table_topics.cpp core/offset_note.cpp core/change_lists.cpp
@@ -11,7 +11,7 @@ weir_library(weir_worker plugin_task.cpp task_metrics.cpp used_topics.cpp
   sink_run.cpp source_run.cpp source_writer.cpp group_reader.cpp record_limits.cpp topic_writer.cpp
   transform_output.cpp transform_run.cpp queued_message.cpp event_chunk.cpp record_feed.cpp
   cut_input.cpp cut_sink_run.cpp table_reader.cpp stream_reader.cpp view_input.cpp view_output.cpp
-  view_run.cpp
+  view_run.cpp mask_watch.cpp
   COLD metrics.cpp task_setup.cpp topic_patterns.cpp worker.cpp lag_watch.cpp supervised_task.cpp
        supervisor.cpp task_run.cpp component_hooks.cpp ownership.cpp orphan_fencer.cpp
        topic_watch.cpp topic_subscription.cpp task_memory.cpp memory_budget.cpp given_offsets.cpp

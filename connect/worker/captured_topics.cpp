@@ -59,6 +59,42 @@ kafka::client_result<std::map<std::string, core::table_topics>> read_all_table_t
     return out;
 }
 
+std::vector<pipeline::former_topic> former_topics_of(
+    const std::string& source, const std::map<std::string, core::table_topics>& ledgers) {
+    std::vector<pipeline::former_topic> out;
+    const bool has_run = ledgers.contains(source) && !ledgers.at(source).routes(false).empty();
+    for (const auto& [name, ledger] : ledgers) {
+        if (has_run && name != source) continue;
+        for (auto& each : ledger.routes(false))
+            out.push_back({std::move(each.name), std::move(each.topic), has_run});
+    }
+    return out;
+}
+
+std::expected<std::map<std::string, core::table_topics>, run_end> captured_topics::read_ledgers()
+    const {
+    auto out = read_all_table_topics({.client = client_options_of(setup_, "positions"),
+                                      .component = {},
+                                      .timeout = setup_.options->request_timeout,
+                                      .stop = [&] { return setup_.control->is_ending(); }});
+    if (setup_.control->is_ending()) return std::unexpected(asked());
+    if (!out) return std::unexpected(may_heal(out.error().text));
+    return std::move(*out);
+}
+
+// A new source may be a renamed one, whose default prefix has changed with its name.
+write_result captured_topics::check_reader_masks() const {
+    const auto& source = *setup_.component;
+    const auto& check = setup_.options->check_reader_masks;
+    if (!check || source.type != "postgres") return {};
+    const auto ledgers =
+        is_first_run_ ? read_ledgers() : std::map{std::pair{source.state_name(), ledger_}};
+    if (!ledgers) return std::unexpected(ledgers.error());
+    auto why = check(source, former_topics_of(source.state_name(), *ledgers));
+    if (!why.empty()) return std::unexpected(cannot_heal(std::move(why)));
+    return {};
+}
+
 void captured_topics::take_position(stores::positions& stored) {
     is_first_run_ = stored.empty();
     adopts_topics_ = !is_first_run_ && !stored.contains(core::ledger_partition);
@@ -174,13 +210,8 @@ write_result captured_topics::find_inherited(const suspects& found) {
     if (!used) return std::unexpected(used.error());
     if (used->empty()) return {};
     auto interrupted = found.interrupted;
-    const auto ledgers =
-        read_all_table_topics({.client = client_options_of(setup_, "positions"),
-                               .component = {},
-                               .timeout = setup_.options->request_timeout,
-                               .stop = [&] { return setup_.control->is_ending(); }});
-    if (setup_.control->is_ending()) return std::unexpected(asked());
-    if (!ledgers) return std::unexpected(may_heal(ledgers.error().text));
+    const auto ledgers = read_ledgers();
+    if (!ledgers) return std::unexpected(ledgers.error());
     std::set<std::pair<std::string, std::uint32_t>> written;
     auto unclaimed = is_first_run_ ? *used : partition_map();
     for (const auto& [name, ledger] : *ledgers) {

@@ -17,6 +17,10 @@ namespace weir::connect::worker {
 kafka::client_result<std::map<std::string, core::table_topics>> read_all_table_topics(
     stores::read_options options);
 
+// The topics of the last run of `source`. If it is not among `ledgers`, those of the others.
+std::vector<pipeline::former_topic> former_topics_of(
+    const std::string& source, const std::map<std::string, core::table_topics>& ledgers);
+
 class captured_topics {
   public:
     // All arguments outlive it.
@@ -25,6 +29,8 @@ class captured_topics {
 
     // Removes its own position, which the connector does not know.
     void take_position(stores::positions& stored);
+    // Fails if the present options move a table out of the mask of a sink.
+    write_result check_reader_masks() const;
     void add_position(std::vector<core::position>& positions);
     const std::string& problem() const { return problem_; }
 
@@ -51,6 +57,7 @@ class captured_topics {
     std::expected<partition_map, run_end> with_records(const core::topic_list& topics) const;
     std::expected<bool, run_end> ends_with_captured_row(
         const core::partition_name& partition) const;
+    std::expected<std::map<std::string, core::table_topics>, run_end> read_ledgers() const;
     void take_load_details(const base::json::value& details);
     write_result find_inherited(const suspects& found);
     void describe_problem();

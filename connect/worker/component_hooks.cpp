@@ -6,8 +6,10 @@
 #include "connect/kafka/builtin/admin.hpp"
 #include "connect/pipeline/difference.hpp"
 #include "connect/pipeline/mask_reach.hpp"
+#include "connect/pipeline/reader_masks.hpp"
 #include "connect/sdk/host_settings.hpp"
 #include "connect/worker/cut_writer.hpp"
+#include "connect/worker/former_rows.hpp"
 #include "connect/worker/view_state.hpp"
 
 namespace weir::connect::worker {
@@ -56,10 +58,28 @@ call_end announce_removal(const task_setup& setup, const removal& removed,
 std::string check_masks(const task_setup& setup,
                         const std::optional<stores::seen_component>& before) {
     const auto& now = *setup.component;
-    if (before && before->has_run()) return pipeline::check_masks(before->masks, now);
+    if (before && before->has_run())
+        return before->masks ? pipeline::check_masks(*before->masks, now) : "";
     const bool is_new_sink =
         now.kind == pipeline::component_kind::sink && !setup.origin.began_earlier;
-    return is_new_sink ? pipeline::check_masks(std::nullopt, now) : "";
+    return is_new_sink ? pipeline::check_masks({}, now) : "";
+}
+
+std::vector<std::string> outputs_of(const pipeline::component& writer) {
+    std::vector<std::string> out;
+    for (auto& each : pipeline::named_outputs(writer))
+        out.push_back(std::move(each.topic));
+    return out;
+}
+
+std::string check_reader_masks(const task_setup& setup, const stores::seen_component& before) {
+    const auto& check = setup.options->check_reader_masks;
+    if (!check || before.outputs == outputs_of(*setup.component)) return {};
+    std::vector<pipeline::former_topic> former;
+    former.reserve(before.outputs.size());
+    for (const auto& each : before.outputs)
+        former.push_back({each, each});
+    return check(*setup.component, former);
 }
 
 }  // namespace
@@ -72,6 +92,7 @@ call_end component_hooks::prepare(const task_setup& setup) {
     const auto before = store_.find(key);
     auto why = before ? pipeline::check_former_name(before->was, *setup.component) : "";
     if (why.empty()) why = check_masks(setup, before);
+    if (why.empty() && before) why = check_reader_masks(setup, *before);
     if (!why.empty()) return {WEIR_FATAL, std::move(why)};
     const bool is_transform = kind == pipeline::component_kind::transform;
     return is_transform ? switch_state(setup, key) : announce(setup, key);
@@ -80,7 +101,8 @@ call_end component_hooks::prepare(const task_setup& setup) {
 call_end component_hooks::announce(const task_setup& setup, const std::string& key) {
     auto now = stores::seen_of(*setup.component);
     now.began_earlier = setup.origin.began_earlier;
-    now.masks = pipeline::reached_masks(*setup.component);
+    now.masks = pipeline::list_masks(*setup.component);
+    now.outputs = outputs_of(*setup.component);
     const auto before = store_.find(key);
     if (before == now) return {};
     call_end end;
@@ -95,15 +117,14 @@ call_end component_hooks::announce(const task_setup& setup, const std::string& k
 
 // Records whose state a transform uses, and releases the state that it used before.
 call_end component_hooks::switch_state(const task_setup& setup, const std::string& key) {
-    const bool is_stateful = setup.component->is_stateful;
     auto now = stores::seen_of(*setup.component);
-    if (is_stateful) now.group = group_of(setup);
+    (setup.component->is_stateful ? now.group : now.offsets_group) = group_of(setup);
+    now.outputs = outputs_of(*setup.component);
     const auto before = store_.find(key);
-    const bool is_recorded = is_stateful || !now.was.empty();
-    if (before ? *before == now : !is_recorded) return {};
+    if (before == now) return {};
     if (before && before->group != now.group && is_state_unused(before->group))
         release_state(setup, before->group);
-    return record(setup, key, is_recorded ? &now : nullptr);
+    return record(setup, key, &now);
 }
 
 call_end component_hooks::clean_up(task_setup setup, const removal& removed) {
@@ -111,12 +132,16 @@ call_end component_hooks::clean_up(task_setup setup, const removal& removed) {
     const auto stored = store_.find(key);
     if (!stored || !begin_turn(setup, key)) return {};
     const base::scope_exit turn([&] { end_turn(setup, key); });
-    setup.component = absent_component(removed.id.kind, removed.id.name, stored->group);
+    const bool is_stateless = !stored->offsets_group.empty();
+    setup.component = absent_component(removed.id.kind, removed.id.name,
+                                       is_stateless ? stored->offsets_group : stored->group);
     call_end end;
     if (!removed.successor.empty()) {
         end = hand_over(*stored, removed);
     } else if (removed.id.kind != pipeline::component_kind::transform) {
         if (!removed.is_local && stored->has_run()) end = announce_removal(setup, removed, *stored);
+    } else if (is_stateless) {
+        if (!removed.is_local) mark_removed(setup);
     } else if (is_state_unused(stored->group)) {
         (removed.is_local ? delete_local_state : release_state)(setup, stored->group);
     }

@@ -5,6 +5,7 @@
 
 #include "base/time/clock.hpp"
 #include "connect/worker/cut_input.hpp"
+#include "connect/worker/mask_watch.hpp"
 #include "connect/worker/missing_inputs.hpp"
 #include "connect/worker/queued_message.hpp"
 #include "connect/worker/record_failure.hpp"
@@ -27,10 +28,11 @@ struct put_call {
     std::optional<call_end> end;
 };
 
-// What a session publishes and checks about once a second.
+// What a session checks in its input, and publishes about once a second.
 struct input_reports {
     sink_group group;
     missing_inputs missing;
+    mask_watch masks;
     std::int64_t at_ms = 0;
 };
 
@@ -54,7 +56,9 @@ class sink_session {
           decoder_(decoder),
           letters_(setup),
           input_(setup, [this](auto partitions) { return resume(partitions); }),
-          reports_{.group = sink_group(setup, input_), .missing = missing_inputs(setup)} {
+          reports_{.group = sink_group(setup, input_),
+                   .missing = missing_inputs(setup),
+                   .masks = mask_watch(setup)} {
         batch_.count_max = wish.records_max;
         if (wish.bytes_max > 0) wished_bytes_max_ = wish.bytes_max;
     }
@@ -214,6 +218,8 @@ class sink_session {
                 if (reports_.group.follows_edits() && is_change(decoded))
                     reports_.group.note_change(message, decoded);
                 if (decoded == nullptr) continue;
+                if (auto checked = reports_.masks.check(message, decoder_); !checked)
+                    return stop_at(message, std::move(checked));
                 call.records.push_back(**record);
                 call.is_loading.push_back(each.is_loading ? 1 : 0);
                 call.origins.push_back(&message);
@@ -261,10 +267,14 @@ class sink_session {
     }
 
     read_result settle(const kafka::message& message, errors::failure why) {
-        auto settled = letters_.settle(message, std::move(why));
-        if (!settled && settled.error().how == core::end_kind::cannot_heal)
+        return stop_at(message, letters_.settle(message, std::move(why)));
+    }
+
+    // After a lasting failure, the steps before the message are still committed.
+    read_result stop_at(const kafka::message& message, read_result result) {
+        if (!result && result.error().how == core::end_kind::cannot_heal)
             bad_record_ = {{std::string(message.topic), message.partition}, message.offset};
-        return settled;
+        return result;
     }
 
     // The list of loading topics means nothing before a source has written its first cut.

@@ -59,6 +59,9 @@ void delivery_marks::stamp(std::vector<kafka::group_offset>& offsets,
         mark.has_origin = !setup_.origin.began_earlier || !setup_.component->start_offsets.empty();
         // The records from this offset on are read again after a restart.
         mark.delivered_from = std::min(mark.delivered_from, each.offset);
+        const auto& fields = setup_.history->topic_fields;
+        if (const auto own = fields.find(each.topic); own != fields.end())
+            mark.fields = own->second;
         each.metadata = core::write_mark(mark);
     }
 }

@@ -24,6 +24,7 @@ using offset_list = std::vector<kafka::group_offset>;
 constexpr std::int64_t id_check_interval_ms = 5000;
 // A broker that has just started may not know a topic yet, so one answer without it is no proof.
 constexpr milliseconds metadata_lag_max{1000};
+constexpr milliseconds mark_timeout{5000};
 
 bool has_admin(const task_setup& setup) {
     return kafka::builtin::supports_admin(setup.options->client_settings);
@@ -82,6 +83,39 @@ std::string stamp_of(const pipeline::component& transform, const topic_ids& outp
     if (has_missing(outputs)) return out;
     const auto ids = fmt::to_string(fmt::join(std::views::values(outputs), ","));
     return out + fmt::format("/{:08x}", base::crc32c(base::as_bytes(ids)));
+}
+
+// Adds the ids of the existing input topics that `known` lacks.
+read_result add_input_ids(const task_setup& setup, topic_ids& known) {
+    const auto listing = setup.topics->list([&] { return setup.control->is_ending(); });
+    if (!listing) return std::unexpected(asked());
+    if (listing->error) return std::unexpected(may_heal(listing->error->text));
+    std::vector<std::string> added;
+    for (const auto& each : listing->topics) {
+        if (is_subscribed(each.name, *setup.component) && !known.contains(each.name))
+            added.push_back(each.name);
+    }
+    auto ids = read_ids(setup, added);
+    if (!ids) return std::unexpected(ids.error());
+    std::erase_if(*ids, [](const auto& each) { return each.second == 0; });
+    known.merge(*ids);
+    return {};
+}
+
+std::string word_of_inputs(const topic_ids& inputs) {
+    const auto ids = fmt::to_string(fmt::join(std::views::values(inputs), ","));
+    return fmt::format("inputs={:08x}", base::crc32c(base::as_bytes(ids)));
+}
+
+bool has_inputs_word(const offset_list& offsets, std::string_view word) {
+    return std::ranges::any_of(
+        offsets, [&](const auto& each) { return core::inputs_in(each.metadata) == word; });
+}
+
+// Idle partitions keep an older word, so one match is enough.
+bool has_other_inputs(const offset_list& offsets, std::string_view own_word) {
+    const auto has_word = [](const auto& each) { return !core::inputs_in(each.metadata).empty(); };
+    return std::ranges::any_of(offsets, has_word) && !has_inputs_word(offsets, own_word);
 }
 
 core::sql_history history_of(const task_setup& setup, const offset_list& offsets,
@@ -148,7 +182,8 @@ std::string remedy(const task_setup& setup, const row_replay& replay) {
 }
 
 // Empty if the outputs agree with the SQL.
-std::string finding(const task_setup& setup, const row_replay& replay, bool is_edited) {
+std::string finding(const task_setup& setup, const row_replay& replay) {
+    const bool is_edited = replay.is_edited();
     if (is_edited && !replay.shortened_table().empty())
         return "the transform was edited or one of its topics was deleted, and the output may have "
                "rows of the former SQL or lack rows of this one; retention has removed the records "
@@ -174,6 +209,12 @@ read_result former_rows::note_outputs() {
     if (!ids) return std::unexpected(ids.error());
     output_ids_ = std::move(*ids);
     own_stamp_ = stamp_of(*setup_.component, output_ids_);
+    return {};
+}
+
+read_result former_rows::note_inputs() {
+    if (auto added = add_input_ids(setup_, input_ids_); !added) return added;
+    inputs_word_ = word_of_inputs(input_ids_);
     return {};
 }
 
@@ -233,6 +274,11 @@ read_result former_rows::check() {
     } else if (history_ == core::sql_history::same) {
         history_ = core::sql_history::unstarted;
     }
+    if (auto noted = note_inputs(); !noted) return noted;
+    if (history_ == core::sql_history::same && has_other_inputs(*offsets, inputs_word_)) {
+        history_ = core::sql_history::unstarted;
+        only_surplus_counts_ = !has_inputs_word(*offsets, core::unknown_inputs);
+    }
     ask_at_ms_ = base::steady_ms() + id_check_interval_ms;
     for (const auto& each : *offsets)
         checked_[{each.topic, each.partition}] = each;
@@ -276,7 +322,9 @@ read_result former_rows::compare_rows(const offset_list& offsets) {
     }
     if (done) done = replay.compare(consumed);
     if (done) {
-        const auto found = finding(setup_, replay, is_edited);
+        // Values such as now() differ in each comparison.
+        if (only_surplus_counts_ && replay.differences().surplus == 0) return {};
+        const auto found = finding(setup_, replay);
         if (!found.empty()) problem_ = found + "; " + remedy(setup_, replay);
         return {};
     }
@@ -314,7 +362,24 @@ void former_rows::stamp(std::vector<kafka::group_offset>& offsets) const {
             word = core::stamp_in(known->second.metadata);
         if (!each.metadata.empty() && !word.empty()) each.metadata += ' ';
         each.metadata += word;
+        const bool is_unknown = is_mixed_ && history_ != core::sql_history::edited;
+        each.metadata =
+            core::with_inputs(each.metadata, is_unknown ? core::unknown_inputs : inputs_word_);
     }
+}
+
+void mark_removed(const task_setup& setup) {
+    if (!has_admin(setup)) return;
+    auto offsets = read_group(setup).value_or(offset_list());
+    std::erase_if(offsets, [](const auto& each) { return core::stamp_in(each.metadata).empty(); });
+    if (offsets.empty()) return;
+    for (auto& each : offsets)
+        each.metadata = core::with_inputs(each.metadata, core::unknown_inputs);
+    // This fails while the group has members, which then own the offsets.
+    const auto done =
+        commit_offsets(client_options_of(setup, "admin"), group_of(setup), offsets, mark_timeout);
+    if (!done)
+        base::log_info("{}: cannot mark its offsets: {}", task_name(setup), done.error().text);
 }
 
 read_result delete_former_rows(const task_setup& setup, row_replay::deadline until) {
@@ -322,7 +387,9 @@ read_result delete_former_rows(const task_setup& setup, row_replay::deadline unt
     if (!offsets) return std::unexpected(may_heal(offsets_problem(setup, offsets.error())));
     const auto outputs = read_output_ids(setup);
     if (!outputs) return std::unexpected(outputs.error());
-    const auto history = history_of(setup, *offsets, stamp_of(*setup.component, *outputs));
+    auto history = history_of(setup, *offsets, stamp_of(*setup.component, *outputs));
+    if (history == core::sql_history::same && has_inputs_word(*offsets, core::unknown_inputs))
+        history = core::sql_history::unstarted;
     const bool is_edited = history == core::sql_history::edited;
     row_replay replay(setup, claim_of(history, *offsets), until);
     auto done = replay.open();

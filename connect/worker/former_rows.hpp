@@ -20,6 +20,8 @@ class former_rows {
     read_result check();
     // After the task has created its missing outputs.
     read_result note_outputs();
+    // After each assignment, because input topics may have appeared.
+    read_result note_inputs();
     // Call it often. It waits only if an output has been deleted.
     read_result watch_outputs();
     // Before the records of a partition are taken.
@@ -42,6 +44,8 @@ class former_rows {
 
     const task_setup& setup_;
     topic_ids output_ids_;
+    topic_ids input_ids_;  // as this run first saw them
+    std::string inputs_word_;
     side_question<topic_ids> question_;
     std::int64_t ask_at_ms_ = 0;
     std::string missing_output_;  // in the last answer
@@ -50,9 +54,14 @@ class former_rows {
     core::partition_offsets committed_;
     core::sql_history history_ = core::sql_history::same;
     bool is_mixed_ = false;
-    bool awaits_input_ = false;  // check() has found no topic to compare the output with
+    bool only_surplus_counts_ = false;  // the SQL is the same, and only an input has changed
+    bool awaits_input_ = false;         // check() has found no topic to compare the output with
     std::string problem_;
 };
+
+// After the removal of a transform. If it returns, it compares the rows, because another one may
+// have written its output meanwhile.
+void mark_removed(const task_setup& setup);
 
 // For a reset, while the offsets still exist: deletes the rows that the SQL does not compute. It
 // may be repeated.

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "connect/kafka/group_consumer.hpp"
 #include "connect/kafka/offsets.hpp"
 #include "connect/kafka/short_timeouts.hpp"
 #include "connect/worker/topic_patterns.hpp"
@@ -74,6 +75,16 @@ kafka::client_result<std::vector<kafka::group_offset>> group_offsets_reader::rea
         if (place != places.end()) inputs[place->second] = std::move(each);
     }
     return inputs;
+}
+
+kafka::client_result<void> commit_offsets(kafka::client_options client, const std::string& group,
+                                          const std::vector<kafka::group_offset>& offsets,
+                                          milliseconds timeout) {
+    client.settings.emplace_back("group.id", group);
+    const auto made = kafka::group_consumer::create(std::move(client), {},
+                                                    {.client = kafka::client_choice::librdkafka});
+    if (!made) return std::unexpected(made.error());
+    return (*made)->commit(offsets, timeout);
 }
 
 std::string offsets_problem(const task_setup& setup, const kafka::client_error& error) {

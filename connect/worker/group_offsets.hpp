@@ -1,4 +1,4 @@
-// group_offsets: reads the committed offsets of a sink or transform without joining its group.
+// group_offsets: reads and sets the offsets of a sink or transform without joining its group.
 #pragma once
 
 #include <memory>
@@ -30,6 +30,11 @@ class group_offsets_reader {
   private:
     kafka::builtin::admin cluster_;
 };
+
+// Fails while the group has members.
+kafka::client_result<void> commit_offsets(kafka::client_options client, const std::string& group,
+                                          const std::vector<kafka::group_offset>& offsets,
+                                          milliseconds timeout);
 
 // The problem of a task whose offsets cannot be read.
 std::string offsets_problem(const task_setup& setup, const kafka::client_error& error);

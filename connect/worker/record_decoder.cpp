@@ -163,7 +163,7 @@ record_decoder::value_result record_decoder::value_of(const std::optional<base::
 void record_decoder::inspect_value(weir_value& value) {
     if (value.kind != WEIR_STRUCT) return warn_if_avro(value);
     if (value_.may_be_avro && !types_headers_.empty())
-        fill_values_.clear(value, types_headers_.back().value.value_or(""), memory_);
+        fill_values_.clear(value, types_header(), memory_);
 }
 
 // Only `auto` makes strings and bytes without a schema from binary data.
@@ -225,7 +225,7 @@ record_decoder::decoded record_decoder::transformed(const kafka::message& from,
     if (!original) return failure(value_, original.error());
     inspect_value(*original);
     record.key = *key;
-    record.value = *original;
+    record.value = original_ = *original;
     const auto unchanged = record;
     auto kept = is_definition_event(from) ? tools_.transform->route(record, memory_)
                                           : tools_.transform->apply(record, memory_);
@@ -295,6 +295,10 @@ record_decoder::decoded record_decoder::attempt(const kafka::message& from) {
         // This is how JsonConverter writes a delete after ExtractNewRecordState.
         if (data::is_null(*read) && data::text(bytes_value(from.value)) == "null")
             record.value = value_.rows.convert({}, memory_);
+    }
+    if (value_.form == WEIR_FORM_ROWS) {
+        const data::row_form form(record.value);
+        original_ = form.is_event() || form.is_of_view() ? data::make_null() : form.row();
     }
     return record;
 }

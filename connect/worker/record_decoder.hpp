@@ -32,6 +32,13 @@ class record_decoder {
     std::expected<std::optional<weir_record>, errors::failure> decode(const kafka::message& from);
     // Whether the sink has transforms, and the last record was the change of a row before them.
     bool has_transformed_change() const { return has_transformed_change_; }
+    // The value of the last record before the transforms. Without transforms it is null, except for
+    // a row that is no change: a sink knows only the columns of changes across restarts.
+    const weir_value& original() const { return original_; }
+    // Of the last record; empty if it has none.
+    std::string_view types_header() const {
+        return types_headers_.empty() ? "" : types_headers_.back().value.value_or("");
+    }
     void clear();
     void release_memory() { memory_.clear(0); }
     // Moves the decoded values to `holder`, and frees those that it held.
@@ -78,6 +85,7 @@ class record_decoder {
     part value_;
     bool announces_reloads_ = false;
     bool has_transformed_change_ = false;
+    weir_value original_ = data::make_null();
     // `auto` without a registry: writes WEIR_FORM_PLAIN and decoded Avro, and reads Weir's own
     // JSON.
     std::unique_ptr<converters::converter> plain_;

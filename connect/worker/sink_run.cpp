@@ -9,6 +9,7 @@
 #include "base/time/clock.hpp"
 #include "connect/errors/verdict.hpp"
 #include "connect/worker/cut_sink_run.hpp"
+#include "connect/worker/mask_watch.hpp"
 #include "connect/worker/record_decoder.hpp"
 #include "connect/worker/record_failure.hpp"
 #include "connect/worker/registry_wait.hpp"
@@ -207,6 +208,10 @@ class sink_run {
         }
         if (!record) return letters_.settle(message, std::move(record.error()));
         if (!*record) return {};
+        if (auto checked = masks_.check(message, decoder_); !checked) {
+            is_batch_cut_ = true;
+            return checked;
+        }
         batch_.records.push_back(**record);
         batch_.message_of.push_back(index);
         return {};
@@ -344,6 +349,7 @@ class sink_run {
     run_control& control_;
     task_metrics& metrics_;
     record_decoder& decoder_;
+    mask_watch masks_{setup_};
     dead_letter_writer letters_;
     sink_plugin& plugin_;
     sink_reader reader_;

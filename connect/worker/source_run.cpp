@@ -74,11 +74,12 @@ class source_run {
         if (!found) return std::unexpected(may_heal(found.error().text));
         if (auto started = writer_.store_start(*found); !started) return started;
         if (found->empty()) {
-            auto why = pipeline::check_masks(std::nullopt, component_);
+            auto why = pipeline::check_masks({}, component_);
             if (!why.empty()) return std::unexpected(cannot_heal(std::move(why)));
         }
         writer_.check_retention();
         topics_.take_position(*found);
+        if (auto checked = topics_.check_reader_masks(); !checked) return checked;
         const auto made = plugin_.create(*found, out_.content_bytes_max());
         add(made.is_ok() ? setup_.metrics->startups : setup_.metrics->startup_failures);
         if (!made.is_ok()) return std::unexpected(end_of(made));

@@ -36,6 +36,8 @@ struct task_history {
     core::partition_offsets first_topic_ids;  // of a transform's `first_ends`
     core::transaction_limit transactions;
     bool has_lost_input = false;  // the last run of a stateless transform found a recreated topic
+    // Of a sink: the stored form of each topic's core::field_history, for the next commit.
+    std::map<std::string, std::string> topic_fields;
 };
 
 struct task_setup {

@@ -47,7 +47,7 @@ class transform_run {
           output_(setup, transform, writer_),
           former_(setup),
           replaced_(setup, transform, output_, writer_, former_),
-          reader_(setup, {.on_assigned = [this](const auto& all) { return replaced_.load(all); },
+          reader_(setup, {.on_assigned = [this](const auto& all) { return assign(all); },
                           .on_revoked = [this](const auto&, bool lost) { return release(lost); }}) {
     }
 
@@ -76,6 +76,11 @@ class transform_run {
         }
         if (auto noted = former_.note_outputs(); !noted) return noted;
         return reader_.open();
+    }
+
+    read_result assign(const group_reader::partitions& all) {
+        if (auto noted = former_.note_inputs(); !noted) return noted;
+        return replaced_.load(all);
     }
 
     write_result step() {

@@ -152,8 +152,9 @@ class Plans:
     def note_remedy(self, component, message):
         """The plan of a change that needs a remedy must have warned."""
         promise, self.promise = self.promise, {}
-        # The source may notice a renamed enum label only after the next plan.
-        is_kept = promise.get(component.name, {}).get("action") == "kept"
+        # The source may notice a renamed enum label only after the next plan. A plan by REST
+        # lists only the component that changes.
+        is_kept = promise.get(component.name, {"action": "kept"})["action"] == "kept"
         if is_kept and "has other labels" in message:
             return
         if promise and not any(map(has_warning, promise.values())):

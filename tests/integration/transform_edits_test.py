@@ -240,6 +240,22 @@ def input_deleted_while_it_is_stopped(views):
 
 
 @full_scenario
+def one_of_two_inputs_recreated_while_it_is_stopped(views):
+    views.source("create table others(id int primary key); insert into others values (1)")
+    view = start(views, LOW + "; insert into rest select id from others", oracle=LOW)
+    views.records("rest", 1)
+    with stopped(views, "some"):
+        views.source("delete from items where id = 1")
+        views.records("items", 10)
+        delete_topic(views, "items")
+        reset(views, "shop")
+        views.records("items", 8)
+    views.blocked(view, "deleted input: 1 that this SQL leaves out.*weir reset some")
+    reset(views, "some")
+    is_right(views, view)
+
+
+@full_scenario
 def rows_of_another_writer_are_kept_once_the_offsets_are_set(views):
     view = start(views)
     views.source("create table others(id int primary key); insert into others values (50)")

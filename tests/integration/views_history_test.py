@@ -47,6 +47,33 @@ def refused_edits_are_undone(views):
 
 
 @full_scenario
+def new_state_does_not_replace_counts_of_a_deleted_topic(views):
+    views.capture = None
+    view = views.add("counts", "page", "select page, count(*) as n from clicks group by 1",
+                     on_gap="accept")
+    views.run()
+    views.create("clicks", 1, "page text")
+    click(views, "aa")
+    views.agree()
+    with views.client() as client:
+        assert client.delete_topics(["clicks"]) == {"clicks": 0}
+    views.create("clicks")
+    views.reader.close()
+    views.producer = views.reader = None
+    view.rows.clear()
+    views.connect()
+    click(views, "a")
+    views.agree()
+    view.name, view.options = "renamed", {"to": "counts"}
+    views.run()
+    views.fails(view, "no longer has all events", "was = ")
+    view.name = "counts"
+    views.run()
+    click(views, "a")
+    views.agree()
+
+
+@full_scenario
 def renamed_without_was(views):
     views.source(ITEMS)
     view = views.add("sums", "kind", SUMS)

@@ -12,6 +12,8 @@ namespace {
 // The value of an entry.
 constexpr std::string_view live_row = "r";
 constexpr std::string_view touched_key = "t";  // matters only if the transform has that key
+// Ends the types header of a result that includes the events of a deleted topic.
+constexpr std::string_view deleted_events_item = ";g(0)";
 
 std::string foreign_key(std::string_view topic, std::string_view key = {}) {
     auto out = space_prefix(space::foreign_rows);
@@ -25,6 +27,11 @@ std::optional<data::record_role> writer_role(const data::topic_record& record) {
         if (name == data::types_header && value) out = data::role_in(*value);
     }
     return out == data::record_role::captured ? std::nullopt : out;
+}
+
+bool has_deleted_events_item(const data::record_header& header) {
+    const auto& [name, value] = header;
+    return name == data::types_header && value && value->ends_with(deleted_events_item);
 }
 
 // Keys may have any bytes.
@@ -53,7 +60,7 @@ void foreign_rows::check(const data::output_facts& output, std::optional<data::r
 
 void foreign_rows::forget(result_table& table) {
     table.history.ends.clear();
-    table.history.has_foreign_results = false;
+    table.history.has_foreign_results = table.history.counts_deleted_events = false;
     erase_range(state_.context.store, {foreign_key(table.topic)});
 }
 
@@ -65,6 +72,9 @@ void foreign_rows::read_output(result_table& table, const data::output_facts& ou
     const auto visit = [&](const data::topic_record& record) {
         const auto role = writer_role(record);
         history.has_foreign_results |= role && !history.has_published;
+        if (record.value && role && !history.has_published)
+            history.counts_deleted_events =
+                std::ranges::any_of(record.headers, has_deleted_events_item);
         if (kind == data::result_kind::stream) return !history.has_foreign_results;
         if (!record.key) return true;
         // Later on, clients may add records, and the transform's own closed windows are unknown.
@@ -123,6 +133,15 @@ bool foreign_rows::has_stream_gap() const {
     });
 }
 
+bool foreign_rows::counts_deleted_events() const {
+    for (std::size_t index = 0; index < state_.inputs.size(); ++index) {
+        if (state_.inputs[index].has_former_events && state_.context.running != nullptr &&
+            state_.context.running->inputs[index].needs_history)
+            return true;
+    }
+    return false;
+}
+
 result<loss_list> foreign_rows::judge() const {
     loss_list losses;
     const auto& definition = state_.definition;
@@ -135,13 +154,13 @@ result<loss_list> foreign_rows::judge() const {
         const bool repeats = each.kind == data::result_kind::stream && !state_.has_published &&
                              std::ranges::any_of(state_.progress.partitions, reads_backlog);
         // A state that has published writes only its open windows, which judge_rebuild() covers.
-        const bool shrinks =
-            each.kind != data::result_kind::table && !state_.has_published && has_stream_gap();
+        const bool has_gap = each.kind != data::result_kind::table && has_stream_gap();
+        const bool shrinks = !state_.has_published && (has_gap || history.counts_deleted_events);
         if (each.kind == data::result_kind::stream && !repeats && !shrinks) continue;
         auto what = fmt::format(
             "\"{}\" has results that this transform's state does not know, and {}", each.topic,
             repeats   ? "it would write the results of earlier events again"
-            : shrinks ? "retention has removed events that they may count"
+            : shrinks ? "their input no longer has all events that they may count"
                       : "those that it does not compute again stay there");
         const auto remedy =
             fmt::format("{}; otherwise run {} to start anew{}", state_.rename_advice(),
@@ -156,9 +175,23 @@ result<loss_list> foreign_rows::judge() const {
     return losses;
 }
 
+// A new state cannot see that its input was deleted, so the results say it.
+bool foreign_rows::pass_on(const data::topic_record& result) {
+    if (!result.value || !counts_deleted_events()) return next_.on_result(result);
+    std::vector headers(result.headers.begin(), result.headers.end());
+    std::string types;
+    for (auto& [name, value] : headers) {
+        const bool has_columns = name == data::types_header && value && !value->ends_with(':');
+        if (has_columns) value = types.assign(*value).append(deleted_events_item);
+    }
+    auto marked = result;
+    marked.headers = headers;
+    return next_.on_result(marked);
+}
+
 bool foreign_rows::on_result(const data::topic_record& result) {
     const auto key = has_rows_ && result.key ? foreign_key(result.topic, *result.key) : "";
-    const bool is_written = next_.on_result(result);
+    const bool is_written = pass_on(result);
     if (is_written && !key.empty()) state_.context.store.erase(key);
     return is_written;
 }

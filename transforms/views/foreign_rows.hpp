@@ -37,6 +37,8 @@ class foreign_rows final : public data::result_listener {
                      std::optional<data::result_kind> kind);
     void find_overwritten(result_table& table, const data::output_facts& output);
     bool has_stream_gap() const;
+    bool counts_deleted_events() const;
+    bool pass_on(const data::topic_record& result);
 
     view_state& state_;
     result_listener& next_;

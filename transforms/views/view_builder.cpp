@@ -168,14 +168,16 @@ std::string view_builder::options_text() const {
 }
 
 rebuild_cause view_builder::cause_at_start() const {
-    if (state_.built_statements != definition_.statements_text) return {"the SQL has changed"};
     const auto is_dropped = [this](const result_table& each) {
         return !definition_.writes(each.topic);
     };
     const auto& built = state_.ledger.options;
-    if (built.empty() ? std::ranges::any_of(state_.results.tables(), is_dropped)
-                      : built != options_text())
-        return {"`to`, `emit` or a format has changed"};
+    const bool has_other_options = built.empty()
+                                       ? std::ranges::any_of(state_.results.tables(), is_dropped)
+                                       : built != options_text();
+    // This comes first, because `to` is also part of the statements.
+    if (has_other_options) return {"`to`, `emit` or a format has changed"};
+    if (state_.built_statements != definition_.statements_text) return {"the SQL has changed"};
     return {"the same SQL now has another plan, for example after an upgrade", false};
 }
 

@@ -21,6 +21,7 @@ std::string write_mark(const commit_mark& mark) {
     std::string out(mark.has_origin ? with_origin : without_origin);
     if (mark.delivered_from > 0) out += fmt::format(" from={}", mark.delivered_from);
     if (mark.rejected_below > 0) out += fmt::format(" rejected={}", mark.rejected_below);
+    if (!mark.fields.empty()) out += " fields=" + mark.fields;
     return out;
 }
 
@@ -32,6 +33,7 @@ commit_mark read_mark(std::string_view metadata, std::int64_t offset) {
         const auto number = base::parse_number<std::int64_t>(value).value_or(offset);
         if (word.starts_with("from=")) out.delivered_from = number;
         if (word.starts_with("rejected=")) out.rejected_below = number;
+        if (word.starts_with("fields=")) out.fields = value;
     }
     return out;
 }

@@ -13,6 +13,7 @@ struct commit_mark {
     bool has_origin = false;          // see sink_origin.hpp
     std::int64_t delivered_from = 0;  // the sink may have skipped the records below this offset
     std::int64_t rejected_below = 0;  // it may have written dead letters for those below this one
+    std::string fields = {};          // see field_history
 
     bool operator==(const commit_mark&) const = default;
 };

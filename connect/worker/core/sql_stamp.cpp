@@ -3,9 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <vector>
 
 #include "base/crc32c.hpp"
 #include "base/text/ascii.hpp"
+#include "base/text/lists.hpp"
 
 namespace weir::connect::worker::core {
 namespace {
@@ -54,6 +56,22 @@ std::string stamp_of_sql(std::string_view sql) {
 std::string_view stamp_in(std::string_view metadata) {
     const auto word = metadata.substr(metadata.rfind(' ') + 1);
     return word.starts_with("sql=") ? word : std::string_view();
+}
+
+std::string_view inputs_in(std::string_view metadata) {
+    for (const auto word : base::split(metadata, ' ')) {
+        if (word.starts_with("inputs=")) return word;
+    }
+    return {};
+}
+
+std::string with_inputs(std::string_view metadata, std::string_view word) {
+    std::vector<std::string_view> words;
+    for (const auto each : base::split(metadata, ' ')) {
+        if (!each.empty() && each != inputs_in(metadata)) words.push_back(each);
+    }
+    words.insert(words.end() - (stamp_in(metadata).empty() ? 0 : 1), word);
+    return fmt::to_string(fmt::join(words, " "));
 }
 
 // The stamp of a former input stays for ever, so it counts only until an input has one.

@@ -17,6 +17,13 @@ std::string stamp_of_sql(std::string_view sql);
 // Empty if the metadata has none.
 std::string_view stamp_in(std::string_view metadata);
 
+// The output may have rows of another writer or of a deleted input.
+inline constexpr std::string_view unknown_inputs = "inputs=0";
+// The word that identifies the input topics; empty if the metadata has none.
+std::string_view inputs_in(std::string_view metadata);
+// Puts the word before the stamp, in place of a former one.
+std::string with_inputs(std::string_view metadata, std::string_view word);
+
 struct stamped_offset {
     std::int64_t offset = 0;
     std::string_view stamp;

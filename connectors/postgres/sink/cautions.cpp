@@ -1,8 +1,10 @@
 #include "connectors/postgres/sink/cautions.hpp"
 
 #include <algorithm>
+#include <limits>
 
 #include "base/text/lists.hpp"
+#include "base/text/numbers.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -21,6 +23,26 @@ std::string caution_of(const target_column& column, const outline_column& source
     const auto& type = is_exact ? column.declared_type : column.cast_type;
     if (!may_round(column) || source.type.ends_with(type) || source.base == type) return {};
     return "has the type " + column.declared_type + ", which may round the source's " + source.type;
+}
+
+// The scale of "numeric(10,2)" or the precision of "time(3)"; the highest value if there is none.
+int digits_of(std::string_view type) {
+    const auto end = type.find(')');
+    if (end == type.npos) return std::numeric_limits<int>::max();
+    if (type.starts_with("numeric") && !type.contains(',')) return 0;
+    const auto begin = type.find_last_of("(,", end) + 1;
+    return base::parse_number<int>(type.substr(begin, end - begin)).value_or(0);
+}
+
+bool rounds(const target_column& column, std::string_view type) {
+    if (!may_round(column)) return false;
+    if (column.family == type_family::date) return type.starts_with("timestamp");
+    const bool is_decimal = type.starts_with("numeric");
+    if (column.cast_type == "real") return is_decimal || type == "double precision";
+    if (column.cast_type == "double precision") return is_decimal;
+    const bool has_fraction = is_decimal || type == "real" || type == "double precision" ||
+                              type.starts_with("time") || type.starts_with("interval");
+    return has_fraction && digits_of(type) > digits_of(column.declared_type);
 }
 
 }  // namespace
@@ -75,6 +97,22 @@ std::string exposure_of(const outline_change& change, const sink_options& option
                        " under a new name; in field.exclude.list, add the new name or remove the "
                        "old one";
         }
+    }
+    return {};
+}
+
+std::string rounding_of(const outline_change& change, const target_table& table) {
+    // Only `exact` has lengths and precisions, so the types of two formats are not comparable.
+    if (change.before.is_exact != change.now.is_exact) return {};
+    for (const auto& each : change.now.columns) {
+        const auto* earlier = change.before.find(each.name);
+        const auto index = table.index_of(each.name);
+        if (earlier == nullptr || earlier->type == each.type || !index) continue;
+        const auto& column = table.columns[*index];
+        if (!rounds(column, each.type)) continue;
+        return "column " + each.name + " of table " + table.name.text() + " has the type " +
+               column.declared_type + ", which rounds its new values; run: ALTER TABLE " +
+               table.name.quoted() + " ALTER COLUMN " + column.quoted + " TYPE " + each.type + ";";
     }
     return {};
 }

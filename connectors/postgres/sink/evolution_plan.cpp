@@ -168,6 +168,11 @@ class evolution_planner {
                           " has rows with the former key, such as those of closed windows; ";
         for (const auto& name : in_.before->key) {
             if (std::ranges::count(in_.now.key, name) > 0) continue;
+            if (in_.are_rows_uncommitted) {
+                add("DELETE FROM " + in_.table->reference);
+                out_.warnings.push_back(text + "this load leaves them out");
+                return true;
+            }
             out_.obstacle = text + "copy them if you need them, then run: DELETE FROM " +
                             in_.name.quoted() + ";";
             return false;

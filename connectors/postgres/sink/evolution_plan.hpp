@@ -38,6 +38,7 @@ struct evolution_input {
     std::string parent = {};  // quoted: the target's partitioned table that a new one belongs to
     bool is_empty = false;    // the table is known to have no rows
     key_change keys = key_change::waits;
+    bool are_rows_uncommitted = false;  // so the user cannot see or delete them
 };
 
 evolution_plan plan_evolution(const evolution_input& input);

@@ -161,8 +161,8 @@ std::optional<std::string> rows_in(sql_session& on, const target_name& table) {
 
 void report_abandoned(const sdk::change& change, const target_name& table) {
     change.report(WEIR_EFFECT_LEFTOVER,
-                  "table " + table.text() + " stays, and is no longer updated",
-                  "if nothing needs it, run: DROP TABLE " + table.quoted());
+                  "table " + table.text() + " stays, and this sink no longer updates it",
+                  "if nothing else writes or needs it, run: DROP TABLE " + table.quoted());
 }
 
 void report_left_rows(const sdk::change& change, const target_name& table,
@@ -232,6 +232,13 @@ void report_edit(const sdk::change& change, const sink_options& options, const s
     const auto reset = "run `weir reset " + options.name + "`";
     if (!change.before()) {
         if (state.topics.read.empty()) return;
+        for (const auto& [name, table] : state.tables) {
+            if (!table.is_copy || table.is != written_table::fate::shared) continue;
+            change.report(WEIR_EFFECT_LEFTOVER,
+                          "rows of table " + table.name.text() + " that the sink " +
+                              table.other_sink + " has overwritten keep those values",
+                          "afterwards " + reset);
+        }
         return change.report(WEIR_EFFECT_LEFTOVER,
                              "it continues at the offsets that the target has under its name",
                              "to load the tables again instead, " + reset);

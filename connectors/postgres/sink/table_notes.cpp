@@ -11,6 +11,8 @@ namespace weir::connectors::postgres {
 namespace {
 
 constexpr std::int64_t check_interval_ms = 2000;
+// By then, the other sinks of the same reload or start have stopped or connected.
+constexpr std::int64_t writers_settle_ms = 4000;
 constexpr std::size_t checked_tables_max = 20;
 // The pause after a scan of a table, as a multiple of its duration.
 constexpr std::int64_t scan_pause_factor = 50;
@@ -79,6 +81,13 @@ table_note table_note::from_json(const std::string& text) {
     out.is_reset = from["reset"].is_true();
     out.origin = from["origin"].string();
     out.is_reloading = from["reloading"].is_true();
+    out.has_types = from["types"].is_true();
+    out.was_left = from["left"].is_true();
+    out.difference = from["difference"].string();
+    if (!from["other_writers"].is_object()) return out;
+    out.other_writers.emplace();
+    for (const auto& [name, time_us] : from["other_writers"].members())
+        out.other_writers->emplace(name, time_us.integer().value_or(0));
     return out;
 }
 
@@ -104,6 +113,15 @@ std::string table_note::json() const {
     if (!skipped_columns.empty())
         out.set("skipped_columns", base::json::value::array_of(std::vector(skipped_columns.begin(),
                                                                            skipped_columns.end())));
+    if (has_types) out.set("types", true);
+    if (was_left) out.set("left", true);
+    if (!difference.empty()) out.set("difference", difference);
+    if (other_writers) {
+        auto writers = base::json::value::object();
+        for (const auto& [name, time_us] : *other_writers)
+            writers.set(name, time_us);
+        out.set("other_writers", std::move(writers));
+    }
     if (flaw.empty()) return out.dump();
     out.set("flaw", flaw);
     out.set("flawed_ms", flawed_ms);
@@ -122,6 +140,7 @@ std::string skipped_data(const stored_table& feed, const table_note& note,
                          const sink_options& options) {
     const auto table = "table " + feed.target.text();
     const auto reset = "run `weir reset " + options.name + "`";
+    if (!note.difference.empty()) return note.difference + reset;
     if (note.has_missed_changes)
         return table + " lacks the changes that the sink wrote to another table meanwhile; " +
                reset;
@@ -162,6 +181,7 @@ database_result<void> table_notes::load() {
                    "grant CREATE on that schema, or SELECT, INSERT and UPDATE on that table");
         return {};
     }
+    loaded_at_ms_ = base::steady_ms();
     auto found = read_stored_tables(database_.session(), options_, "notes");
     if (!found) return std::unexpected(found.error());
     const auto topics = read_sink_topics(database_.session(), options_, options_.inputs);
@@ -171,6 +191,7 @@ database_result<void> table_notes::load() {
         auto note = table_note::from_json(each.definition);
         const auto name = key_of(each);
         if (!note.flaw.empty()) flawed_.insert(name);
+        if (has_left && !std::exchange(note.was_left, true)) changed_.insert(name);
         // Behind a router, find() runs only at a topic's first record, so check the copy without
         // it. Do not if `from` has lost a topic, because that may be this one.
         const auto target = options_.target_of({each.topic, each.source.schema, each.source.table});
@@ -220,6 +241,9 @@ database_result<noted_table*> table_notes::find(const stored_table& feed) {
     table.is_copy = is_copy(feed, options_);
     const bool is_late = late_topics_.contains(feed.topic) && !feed.source.table.empty();
     const bool lacks_note = is_added || table.note.is_reset;
+    if (table.note.was_left && !table.has_left) {
+        if (auto done = note_return(table); !done) return std::unexpected(done.error());
+    }
     if (!lacks_note && table.stored.target == feed.target && !is_late) return &table;
     const auto filled = has_rows(feed.target);
     if (!filled) return std::unexpected(filled.error());
@@ -231,6 +255,12 @@ database_result<noted_table*> table_notes::find(const stored_table& feed) {
     table.note.is_reset = false;
     table.stored = {.topic = feed.topic, .source = feed.source, .target = feed.target};
     changed_.insert(name);
+    table.note.other_writers.emplace();
+    if (*filled && database_.has_notes()) {
+        auto writers = read_other_writers(database_.session(), options_, table.stored);
+        if (!writers) return std::unexpected(writers.error());
+        table.note.other_writers = std::move(*writers);
+    }
     table.began_empty = !*filled;
     table.began_filled = *filled && lacks_note && !table.is_copy;
     if (*filled && table.is_copy && lacks_note) {
@@ -289,6 +319,43 @@ database_result<void> table_notes::watch_former_rows(noted_table& table) {
     }
     table.note.former_before_xid = first_xid_;
     return {};
+}
+
+// The topic is in `from` again. Another one may have overwritten its rows meanwhile.
+database_result<void> table_notes::note_return(noted_table& table) {
+    table.note.was_left = false;
+    note_change(table);
+    const bool is_overwritten = std::ranges::any_of(tables_, [&](const auto& each) {
+        const auto& other = each.second;
+        return other.has_left && other.note.is_written &&
+               other.stored.target == table.stored.target;
+    });
+    if (!table.is_copy || !is_overwritten) return {};
+    const auto filled = has_rows(table.stored.target);
+    if (!filled) return std::unexpected(filled.error());
+    if (*filled) return watch_former_rows(table);
+    note_emptied(table);
+    return {};
+}
+
+// Best effort, because the role may lack the right to read the notes of other sinks.
+void table_notes::check_writers(noted_table& table) {
+    if (!database_.has_notes() || table.has_left) return;
+    if (base::steady_ms() < loaded_at_ms_ + writers_settle_ms) return;
+    const bool is_first = !std::exchange(table.has_checked_writers, true);
+    const auto& known = table.note.other_writers;
+    auto now = known.value_or(writer_times());
+    const auto intruder = find_intruder(database_.session(), options_, table.stored, now);
+    if (!intruder || now == known) return;
+    if (is_first && known && !intruder->empty()) {
+        set_flaw(table, "the sink " + *intruder + " has written table " +
+                            table.stored.target.text() +
+                            " while this one was not running, so rows may have its values; run "
+                            "`weir reset " +
+                            options_.name + "`");
+    }
+    table.note.other_writers = std::move(now);
+    note_change(table);
 }
 
 database_result<std::uint32_t> table_notes::current_xid() {
@@ -395,6 +462,29 @@ void table_notes::note_change(const noted_table& table) {
     changed_.insert(key_of(table.stored));
 }
 
+// By default, an event goes to the table that it names, and a row to one named after its topic.
+void table_notes::note_types(noted_table& table) {
+    if (std::exchange(table.note.has_types, true)) return;
+    note_change(table);
+    const auto& feed = table.stored;
+    for (auto at = tables_.lower_bound({feed.topic, "", ""});
+         at != tables_.end() && at->second.stored.topic == feed.topic; ++at) {
+        const auto& other = at->second.stored;
+        const bool has_other_form = other.source.table.empty() != feed.source.table.empty();
+        if (!has_other_form || !at->second.note.has_types || other.target == feed.target) continue;
+        note_difference(table,
+                        "topic " + feed.topic +
+                            " has both change events and plain rows, so its rows are divided "
+                            "between the tables " +
+                            other.target.text() + " and " + feed.target.text() +
+                            "; delete the topic and reset its writer, then ");
+    }
+}
+
+void table_notes::note_difference(noted_table& table, const std::string& text) {
+    if (std::exchange(table.note.difference, text) != text) note_change(table);
+}
+
 void table_notes::skip_column(noted_table& table, const std::string& name) {
     if (table.note.skipped_columns.insert(name).second) note_change(table);
 }
@@ -453,6 +543,7 @@ database_result<void> table_notes::check_some() {
         auto& table = next->second;
         find_former_rows(table);
         if (!table.is_copy || !table.note.has_rows) continue;
+        check_writers(table);
         // A locked table must not hold up the others. It is checked the next time.
         const auto filled = has_rows(table.stored.target, "SET LOCAL lock_timeout = '10ms'; ");
         if (!filled.value_or(true)) note_emptied(table);

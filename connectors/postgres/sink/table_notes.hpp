@@ -6,7 +6,7 @@
 #include <set>
 #include <utility>
 
-#include "connectors/postgres/sink/target_database.hpp"
+#include "connectors/postgres/sink/other_writers.hpp"
 
 namespace weir::connectors::postgres {
 
@@ -33,9 +33,13 @@ struct table_note {
     std::map<std::string, bool> left_tables = {};
     // The rows of that topic are older than this transaction. 0: no scan is due.
     std::uint32_t former_before_xid = 0;
-    bool is_reset = false;      // a reset has kept only `left_tables`
-    std::string origin = {};    // identifies the writer without its names; empty: not known
-    bool is_reloading = false;  // the flaw ends if the running load finishes
+    bool is_reset = false;        // a reset has kept only `left_tables`
+    std::string origin = {};      // identifies the writer without its names; empty: not known
+    bool is_reloading = false;    // the flaw ends if the running load finishes
+    bool has_types = false;       // the feed has had a record with typed columns
+    bool was_left = false;        // `from` has lacked the topic since the feed last ran
+    std::string difference = {};  // a problem that only a reset ends, with the remedy
+    std::optional<writer_times> other_writers = {};
 
     static table_note from_json(const std::string& text);
     std::string json() const;
@@ -62,10 +66,11 @@ struct noted_table {
     stored_table stored;  // its definition is the note as it was last stored
     table_note note;
     bool is_copy = false;
-    bool has_left = false;        // the sink no longer reads its topic
-    bool began_empty = false;     // in this task, so the table has only rows of the topic
-    bool began_filled = false;    // it had rows before the feed was known to be a copy
-    bool has_new_flaw = false;    // since the last cut
+    bool has_left = false;      // the sink no longer reads its topic
+    bool began_empty = false;   // in this task, so the table has only rows of the topic
+    bool began_filled = false;  // it had rows before the feed was known to be a copy
+    bool has_new_flaw = false;  // since the last cut
+    bool has_checked_writers = false;
     std::int64_t scan_at_ms = 0;  // for former rows
 };
 
@@ -111,6 +116,10 @@ class table_notes {
     void note_key_loss(noted_table& table);
     // Whether the sink no longer reads the feed's topic, and the table has none of its rows.
     bool is_replaced(const stored_table& feed) const;
+    // The feed has a record with typed columns.
+    void note_types(noted_table& table);
+    // Only a reset ends this problem. `text` says what differs, and what to do before the reset.
+    void note_difference(noted_table& table, const std::string& text);
     void skip_column(noted_table& table, const std::string& name);
     // A truncate has emptied the table.
     void start_anew(noted_table& table);
@@ -124,6 +133,8 @@ class table_notes {
     database_result<void> move_to(noted_table& table, const target_name& target);
     void outdate_left_tables(noted_table& table);
     database_result<void> watch_former_rows(noted_table& table);
+    database_result<void> note_return(noted_table& table);
+    void check_writers(noted_table& table);
     database_result<std::uint32_t> current_xid();
     void find_former_rows(noted_table& table);
     void forget_former_rows(noted_table& table);
@@ -144,6 +155,7 @@ class table_notes {
     bool knows_loads_ = false;  // from the first cut on
     key checked_;               // last, by check_some()
     std::int64_t check_at_ms_ = 0;
+    std::int64_t loaded_at_ms_ = 0;
     std::uint32_t first_xid_ = 0;  // no later than this task's writes of a new topic
 };
 

@@ -256,7 +256,8 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
                                  {},
                                  *parent,
                                  *is_empty,
-                                 keys},
+                                 keys,
+                                 feed.noted->began_empty && !feed.noted->note.has_rows},
                                 host_);
     if (!changed) return std::unexpected(changed.error());
     if (keys == key_change::may_delete_rows) {
@@ -265,7 +266,12 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
         if (*is_emptied) notes_.note_key_loss(*feed.noted);
         table.has_deleted |= *is_emptied;
     }
-    return *changed ? reload(table) : database_result<void>();
+    if (auto loaded = *changed ? reload(table) : database_result<void>(); !loaded) return loaded;
+    if (knows_before && table.writer && feed.noted->is_copy) {
+        const auto rounding = rounding_of({before, now}, table.writer->table());
+        if (!rounding.empty()) notes_.note_difference(*feed.noted, rounding + " then ");
+    }
+    return {};
 }
 
 database_result<void> table_set::fit_untyped(table_feed& feed, table_outline keys,
@@ -324,6 +330,7 @@ database_result<row_mapping*> table_set::add_mapping(table_feed& feed, record_sh
     }
     if (done && feed.mappings.empty()) done = refuse_loop(feed, record);
     if (!done) return std::unexpected(done.error());
+    if (feed.has_events || shape.schema != nullptr) notes_.note_types(*feed.noted);
     const auto& table = feed.table->writer->table();
     // If the table has served other records, an unusual key is the fault of this one.
     const bool is_odd_key = !feed.mappings.empty() && !feed.has_events;
@@ -336,6 +343,8 @@ database_result<row_mapping*> table_set::add_mapping(table_feed& feed, record_sh
                           " ADD COLUMN " + connection::identifier(each) + " text;";
         return is_odd_key ? bad_record(text) : obstacle(text);
     }
+    // After an edit of a view, a tombstone may have a key whose constraint is gone.
+    if (value.is_absent() && value.is_of_view()) key.clear();
     const auto obstacles = table.obstacles({key, feed.has_events}, options_);
     if (!obstacles.empty())
         return is_odd_key ? bad_record(obstacles[0]) : obstacle(base::join(obstacles, " "));

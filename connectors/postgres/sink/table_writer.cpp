@@ -86,7 +86,8 @@ database_result<void> table_writer::write_part(std::span<const row_write> writes
         if (first.sqlstate.starts_with("22") && run_->is_of_view)
             first.text +=
                 "; if a type has changed in the view, change it in the target too "
-                "(schema.evolution = \"full\" widens numbers when they change)";
+                "(schema.evolution = \"full\" widens numbers when they change); if that edit is "
+                "undone, run `weir reset` for this sink";
         report.rejected.emplace_back(writes[0].record,
                                      "table " + table_.name.text() + ": " + first.text);
         return {};

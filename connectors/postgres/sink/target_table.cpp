@@ -113,7 +113,15 @@ target_column target_column_of(const named_row& row) {
             .can_move_sequence = row.text("can_move") != "f"};
 }
 
-std::string changed_key_advice(const sink_options& options) {
+std::string changed_key_advice(const target_table& table, const table_use& use,
+                               const sink_options& options) {
+    if (table.unique_indexes.empty()) return {};
+    if (!use.has_events) {
+        const auto& former = table.unique_indexes.front().constraint;
+        if (former.empty()) return {};
+        return " If the records had another key before, also run: ALTER TABLE " +
+               table.name.quoted() + " DROP CONSTRAINT " + connection::identifier(former) + ";";
+    }
     if (options.evolution == evolution_mode::none || options.evolution == evolution_mode::tables)
         return " If only earlier records have that key, delete the topic, and reset its source and "
                "then this sink.";
@@ -198,8 +206,7 @@ std::vector<std::string> target_table::obstacles(const table_use& use,
             " has no unique constraint on the key of its records; set primary.key.fields, or run: "
             "ALTER TABLE " +
             name.quoted() + (unique_indexes.empty() ? " ADD PRIMARY KEY (" : " ADD UNIQUE (") +
-            quoted_list(use.key) + ");" +
-            (use.has_events && !unique_indexes.empty() ? changed_key_advice(options) : ""));
+            quoted_list(use.key) + ");" + changed_key_advice(*this, use, options));
     // A key change deletes the row, and so would silently change the other table.
     if (use.has_events && !options.skips_triggers && !cascading_foreign_keys.empty())
         out.push_back(foreign_key_obstacle(cascading_foreign_keys));

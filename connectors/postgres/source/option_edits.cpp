@@ -285,6 +285,25 @@ std::string find_lifted_step(const source_settings& settings, std::span<const mo
     return {};
 }
 
+std::string find_lifted_rule(const stored_position& stored, const record_forms& now,
+                             std::span<const finding> findings) {
+    const auto unused = std::ranges::find(findings, run_effect::hold_first, &finding::in_run);
+    if (unused == findings.end()) return {};
+    for (const auto& [name, form] : now) {
+        const auto was = stored.earlier.forms.find(name);
+        if (was == stored.earlier.forms.end() || was->second.options == form.options) continue;
+        const auto is_uncovered = [&](std::uint32_t item) {
+            const auto column = item & column_bits;
+            return (item & step_bit) == 0 && std::ranges::none_of(form.hidden, [&](auto each) {
+                       return (each & column_bits) == column;
+                   });
+        };
+        if (std::ranges::any_of(was->second.hidden, is_uncovered))
+            return "the edit would reveal a hidden column of " + name + ", and " + unused->text();
+    }
+    return {};
+}
+
 record_forms forms_without_losses(record_forms now) {
     for (auto& [name, form] : now)
         form = with_losses_of({}, form);

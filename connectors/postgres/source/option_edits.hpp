@@ -34,5 +34,8 @@ std::string add_activities(const source_settings& settings, const record_forms& 
 // there is no such step.
 struct moved_table;
 std::string find_lifted_step(const source_settings& settings, std::span<const moved_table> moved);
+// Not empty if an edit uncovers a column while a hiding rule matches none, as after a typo.
+std::string find_lifted_rule(const stored_position& stored, const record_forms& now,
+                             std::span<const finding> findings);
 
 }  // namespace weir::connectors::postgres

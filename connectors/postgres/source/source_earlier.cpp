@@ -12,6 +12,10 @@
 namespace weir::connectors::postgres {
 
 sdk::outcome postgres_source::follow_topics() {
+    const auto forms = forms_of(settings_, opened_, opened_.types, distinct_keys_);
+    if (auto why = find_lifted_rule(stored_, forms, opened_.captured.findings);
+        given_ && !why.empty())
+        return sdk::fatal(why);
     if (!stored_.tables) return sdk::ok();
     tables_are_due_ |= stored_.tables->namings != opened_.captured.listed.namings;
     const auto moved = forget_moved(settings_, opened_, *stored_.tables);

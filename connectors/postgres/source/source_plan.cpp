@@ -345,9 +345,12 @@ class source_forecast {
     }
 
     void report_other_forms() const {
-        if (!stored_.log || settings_.accepts_differences) return;
+        if (!stored_.log) return;
         const bool has_distinct_keys = settings_.distinct_keys.value_or(stored_.log->distinct_keys);
         const auto now = forms_of(settings_, opened_, opened_.types, has_distinct_keys);
+        if (const auto why = find_lifted_rule(stored_, now, opened_.captured.findings);
+            !why.empty())
+            return change_.report(WEIR_EFFECT_REFUSAL, why);
         if (const auto flaw = flaw_of_edit(settings_, stored_, now); !flaw.empty())
             change_.report(WEIR_EFFECT_LEFTOVER, flaw, "afterwards " + reset_advice(settings_));
     }

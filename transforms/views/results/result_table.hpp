@@ -22,10 +22,11 @@ struct result_change {
 struct output_history {
     std::vector<std::int64_t> ends;  // of each partition: the records below it are accounted for
     bool has_published = false;
-    bool has_foreign_results = false;  // from before its first step
-    bool is_adopted = false;           // an earlier release has written it, and stored no ends
-    bool is_former = false;            // `to` was changed; its rows are kept in case that is undone
-    bool is_shared = false;            // not stored
+    bool has_foreign_results = false;    // from before its first step
+    bool counts_deleted_events = false;  // those results include a deleted topic
+    bool is_adopted = false;             // an earlier release has written it, and stored no ends
+    bool is_former = false;  // `to` was changed; its rows are kept in case that is undone
+    bool is_shared = false;  // not stored
 };
 
 class result_table {

@@ -34,7 +34,8 @@ void result_topics::store_history() {
     for (const auto& each : tables_) {
         append_bytes(each.topic, bytes);
         append_number(each.history.has_published ? 1 : 0, bytes);
-        append_number(each.history.has_foreign_results ? 1 : 0, bytes);
+        const int foreign_results = each.history.counts_deleted_events ? 2 : 1;
+        append_number(each.history.has_foreign_results ? foreign_results : 0, bytes);
         append_number(each.history.is_adopted ? 1 : 0, bytes);
         append_number(each.history.is_former ? 1 : 0, bytes);
         append_number(std::ssize(each.history.ends), bytes);
@@ -57,7 +58,9 @@ std::map<std::string, output_history> read_histories(std::string_view bytes, boo
     for (auto count = from.count(); count > 0; --count) {
         auto& into = out[std::string(from.bytes())];
         into.has_published = from.number() != 0;
-        into.has_foreign_results = from.number() != 0;
+        const auto foreign_results = from.number();
+        into.has_foreign_results = foreign_results != 0;
+        into.counts_deleted_events = foreign_results == 2;
         into.is_adopted = from.number() != 0;
         into.is_former = from.number() != 0;
         into.ends.resize(from.count());

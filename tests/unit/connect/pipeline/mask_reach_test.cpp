@@ -17,10 +17,10 @@ component masking(std::vector<std::string> from, const std::string& regex = R"(s
 }
 
 TEST(check_masks, refuses_another_prefix_unless_the_predicate_follows) {
-    const auto reached = reached_masks(masking({"shop.*"}));
+    const auto reached = list_masks(masking({"shop.*"}));
     EXPECT_NE(check_masks(reached, masking({"store.*"})), "");
     EXPECT_NE(check_masks(reached, masking({"shop.orders", "store.users"})), "");
-    EXPECT_NE(check_masks(std::nullopt, masking({"store.*"})), "");
+    EXPECT_NE(check_masks({}, masking({"store.*"})), "");
     EXPECT_EQ(check_masks(reached, masking({"store.*"}, R"(store\.users)")), "");
 }
 
@@ -29,7 +29,7 @@ TEST(check_masks, refuses_a_router_that_renames_the_topic_first) {
         auto out = masking({"shop.*"}, predicate);
         out.smt.insert(out.smt.begin(), {.type = "RegexRouter",
                                          .options = {{"regex", regex}, {"replacement", "$1"}}});
-        return check_masks(reached_masks(masking({"shop.*"}, predicate)), out);
+        return check_masks(list_masks(masking({"shop.*"}, predicate)), out);
     };
     EXPECT_NE(routed(R"(shop\.(.*))", "shop.users"), "");
     EXPECT_EQ(routed(R"(shop\.(orders))", "shop.users"), "");
@@ -45,7 +45,7 @@ TEST(check_masks, refuses_edits_that_bypass_an_excluded_field) {
         out.smt = std::move(steps);
         return out;
     };
-    const auto reached = reached_masks(excluding("shop.*", {}));
+    const auto reached = list_masks(excluding("shop.*", {}));
     const auto with = [&](data::transform_step step) {
         return check_masks(reached, excluding("shop.*", {std::move(step)}));
     };
@@ -68,7 +68,7 @@ TEST(check_masks, refuses_steps_that_move_the_hidden_field) {
     const data::transform_step unwrap = {.type = "ExtractNewRecordState"};
     const data::transform_step flatten = {.type = "Flatten$Value"};
     const data::transform_step hoist = {.type = "HoistField$Value", .options = {{"field", "row"}}};
-    const auto reached = reached_masks(capture({unwrap}));
+    const auto reached = list_masks(capture({unwrap}));
     EXPECT_NE(check_masks(reached, capture({flatten})), "");
     EXPECT_NE(check_masks(reached, capture({unwrap, hoist})), "");
     EXPECT_EQ(check_masks(reached, capture({unwrap, flatten})), "");
@@ -81,23 +81,27 @@ TEST(check_masks, refuses_a_step_that_renames_the_hidden_field_first) {
                                          .options = {{"renames", "email:contact"}}};
     auto edited = plain;
     edited.smt.push_back(rename);
-    EXPECT_EQ(check_masks(reached_masks(plain), edited), "");
+    EXPECT_EQ(check_masks(list_masks(plain), edited), "");
     edited.smt.insert(edited.smt.begin(), rename);
-    EXPECT_NE(check_masks(reached_masks(plain), edited), "");
+    EXPECT_NE(check_masks(list_masks(plain), edited), "");
     edited.smt[1].options = {{"fields", "email,contact"}};
-    EXPECT_EQ(check_masks(std::nullopt, edited), "");
+    EXPECT_EQ(check_masks({}, edited), "");
 }
 
 TEST(check_masks, knows_a_mask_whose_fields_are_edited_with_the_prefix) {
     auto edited = masking({"store.*"});
     edited.smt[0].options = {{"fields", "phone"}};
-    EXPECT_NE(check_masks(reached_masks(masking({"shop.*"})), edited), "");
+    EXPECT_NE(check_masks(list_masks(masking({"shop.*"})), edited), "");
+}
+
+TEST(check_masks, refuses_a_missed_mask_that_an_outdated_list_lacks) {
+    EXPECT_NE(check_masks(list_masks(masking({"shop.*"}, "other")), masking({"store.*"})), "");
 }
 
 TEST(check_masks, accepts_a_mask_whose_table_has_left_or_that_never_applied) {
-    EXPECT_EQ(check_masks(reached_masks(masking({"shop.*"})), masking({"shop.orders"})), "");
-    EXPECT_EQ(check_masks(std::nullopt, masking({"orders"}, "users")), "");
-    EXPECT_EQ(check_masks(reached_masks(masking({"test.*"})), masking({"store.*"})), "");
+    EXPECT_EQ(check_masks(list_masks(masking({"shop.*"})), masking({"shop.orders"})), "");
+    EXPECT_EQ(check_masks({}, masking({"orders"}, "users")), "");
+    EXPECT_EQ(check_masks(list_masks(masking({"test.*"})), masking({"store.*"})), "");
 }
 
 }  // namespace

@@ -53,6 +53,22 @@ TEST(users_of, lists_the_other_sources_and_the_readers_of_a_topic) {
     EXPECT_TRUE(alone.sources.empty() && alone.copy.empty() && alone.view.empty());
 }
 
+TEST(shape_of, is_one_table_only_for_one_writer_with_fixed_fields) {
+    using enum topic_shape;
+    const auto source = capture("tables", {"public.*"});
+    auto all_columns = filter("db.public.orders", "a");
+    auto events = filter("clicks", "b");
+    all_columns.stream.sql = events.stream.sql = "SELECT * FROM t";
+    const auto second = filter("clicks", "a");
+    EXPECT_EQ(shape_of({&source, &all_columns}, "a"), one_table);
+    EXPECT_EQ(shape_of({&source, &all_columns, &second}, "a"), unknown);
+    EXPECT_EQ(shape_of({&events}, "b"), unknown);
+    events.stream.sql = "SELECT id * 2, _value AS text FROM clicks";
+    EXPECT_EQ(shape_of({&events}, "b"), one_table);
+    events.stream.sql = "SELECT body AS _value FROM clicks";
+    EXPECT_EQ(shape_of({&events}, "b"), unknown);
+}
+
 TEST(may_write, follows_the_lists_of_tables) {
     const auto listed = capture("tables", {"public.*", "!public.tmp_*"});
     EXPECT_TRUE(may_write(listed, "db.public.orders") && may_write(listed, "db.*"));

@@ -21,6 +21,13 @@ TEST(sql_stamp, ignores_only_layout_and_comments) {
     EXPECT_EQ(stamp_in("weir:3"), "");
 }
 
+TEST(sql_stamp, stays_the_last_word_after_that_of_the_inputs) {
+    EXPECT_EQ(with_inputs("cleared 0 inputs=1 sql=a", "inputs=2"), "cleared 0 inputs=2 sql=a");
+    EXPECT_EQ(with_inputs("", "inputs=2"), "inputs=2");
+    EXPECT_EQ(inputs_in("cleared 0 inputs=2 sql=a"), "inputs=2");
+    EXPECT_EQ(inputs_in("cleared 0 sql=a"), "");
+}
+
 TEST(sql_stamp, of_a_former_input_counts_until_an_input_has_one) {
     using enum sql_history;
     const auto history = [](std::vector<stamped_offset> all) { return history_of(all, "sql=b"); };

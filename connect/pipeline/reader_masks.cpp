@@ -1,0 +1,177 @@
+#include "connect/pipeline/reader_masks.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <ranges>
+#include <set>
+
+#include "base/text/glob.hpp"
+#include "base/text/java_regex.hpp"
+#include "base/text/lists.hpp"
+#include "connect/pipeline/sink_steps.hpp"
+#include "connect/pipeline/step_facts.hpp"
+#include "connect/pipeline/topic_pattern.hpp"
+#include "connect/pipeline/view_check.hpp"
+
+namespace weir::connect::pipeline {
+namespace {
+
+bool has_topic_masks(const component& reader) {
+    const auto names_topic = [](const std::string& each) { return each.contains(':'); };
+    return reader.kind == component_kind::sink &&
+           (std::ranges::any_of(reader.smt, tests_topic) ||
+            std::ranges::any_of(list_of(reader, "field.exclude.list"), names_topic));
+}
+
+// Nothing if that depends on more than the topic.
+std::optional<bool> applies_to(const component& sink, std::size_t index, const std::string& topic) {
+    const auto& step = sink.smt[index];
+    if (!tests_topic(step)) return true;
+    const auto name = routed_name(std::span(sink.smt).first(index), topic);
+    const auto regex =
+        base::java_regex::of_pattern(kafka::value_of(step.predicate_options, "pattern"));
+    if (!name || !regex) return {};
+    return regex->matches(*name) != step.negate;
+}
+
+// What the sink leaves out of the topic's records: "the field ...", or a step with its options.
+std::set<std::string> omissions_in(const component& sink, const std::string& topic) {
+    std::set<std::string> out;
+    const auto add_field = [&](std::string_view name) {
+        out.insert(fmt::format("the field \"{}\"", name));
+    };
+    for (std::size_t index = 0; index < sink.smt.size(); ++index) {
+        const auto& step = sink.smt[index];
+        if (!applies_to(sink, index, topic).value_or(true)) continue;
+        std::ranges::for_each(hidden_fields(step), add_field);
+        if (is_filter(step) || keeps_listed_fields(step))
+            out.insert(fmt::format("what {} drops", short_type(step.type)));
+    }
+    std::ranges::for_each(excluded_fields_in(sink, topic), add_field);
+    return out;
+}
+
+// In a part such as "shop_*", the table's name may contain the separator too.
+std::string fill_part(std::string_view pattern, std::string_view former) {
+    if (base::glob_matches(pattern, former)) return std::string(former);
+    const auto star = pattern.find('*');
+    if (star > 0) former.remove_prefix(former.find(pattern[star - 1]) + 1);
+    return fmt::format("{}{}{}", pattern.substr(0, star), former,
+                       pattern.substr(pattern.rfind('*') + 1));
+}
+
+// "store.*.*" and "shop.public.items" give "store.public.items". If the numbers of parts differ,
+// the wildcards get the last parts of the former name.
+std::string renamed_to(std::string_view pattern, std::string_view former) {
+    const auto parts_of = [](std::string_view text) {
+        std::vector<std::string> out;
+        for (const auto each : base::split(text, '.'))
+            out.emplace_back(each);
+        return out;
+    };
+    auto parts = parts_of(pattern);
+    auto former_parts = parts_of(former);
+    const bool is_aligned = parts.size() == former_parts.size();
+    if (!is_aligned && !pattern.starts_with('*') && base::glob_matches(pattern, former) &&
+        std::ranges::count(pattern, '*') > 1)
+        return std::string(former);  // a table's name contains a dot
+    for (auto& each : std::views::reverse(parts)) {
+        if (former_parts.empty()) break;
+        const bool varies = each.contains('*');
+        if (varies) each = fill_part(each, former_parts.back());
+        if (varies || is_aligned) former_parts.pop_back();
+    }
+    return base::join(parts, ".");
+}
+
+// The name that a Postgres source now gives to the table of `former`; empty if it gives none.
+std::string name_in(const component& capture, const std::string& former) {
+    const auto pattern = pattern_of_source(capture);
+    const auto delimiter = std::string(capture.settings.text("topic.delimiter"));
+    const bool is_usual = capture.settings.text("topic") == "{prefix}.{schema}.{table}";
+    if (is_usual && !delimiter.empty() && delimiter != ".") {
+        const auto prefix = pattern.substr(0, pattern.find(".*"));
+        if (former.starts_with(prefix + delimiter)) return former;
+        return former.contains(delimiter) ? prefix + former.substr(former.find(delimiter)) : "";
+    }
+    auto name = renamed_to(pattern, former);
+    return may_write(capture, name) ? name : "";
+}
+
+// The topics that may have the data of `topic` from now on.
+std::vector<std::string> successors_of(const component& writer, const former_topic& topic,
+                                       std::span<const former_topic> former) {
+    std::vector<std::string> out;
+    if (writer.type == "postgres") {
+        const auto name = name_in(writer, topic.name);
+        const auto routed = name.empty() ? std::nullopt : routed_name(writer.smt, name);
+        if (routed && *routed != topic.topic) out.push_back(*routed);
+        return out;
+    }
+    const auto now = named_outputs(writer);
+    const auto change_of = [&](const std::string& name) {
+        return std::ranges::count(now, name, &former_topic::topic) -
+               std::ranges::count(former, name, &former_topic::topic);
+    };
+    if (change_of(topic.topic) >= 0) return out;
+    for (const auto& each : now) {
+        if (change_of(each.topic) > 0) out.push_back(each.topic);
+    }
+    return out;
+}
+
+bool reads_topic(const component& sink, const std::string& topic) {
+    return std::ranges::any_of(sink.from,
+                               [&](const auto& input) { return reads(sink, input, topic); });
+}
+
+std::string check_sink(const component& sink, const former_topic& former, const std::string& now) {
+    if (!reads_topic(sink, former.topic) || !reads_topic(sink, now)) return {};
+    const auto kept = omissions_in(sink, now);
+    for (const auto& each : omissions_in(sink, former.topic)) {
+        if (kept.contains(each)) continue;
+        return fmt::format(
+            "sink.{} leaves out {} in {}, but would write it from {}, the new topic; change or "
+            "remove that mask or filter, and then restart this component",
+            sink.name, each, former.topic, now);
+    }
+    return {};
+}
+
+}  // namespace
+
+std::vector<former_topic> named_outputs(const component& writer) {
+    std::vector<former_topic> out;
+    const auto add = [&](const std::string& name) {
+        const auto routed = routed_name(writer.smt, name);
+        if (is_topic_name(name) && routed) out.push_back({name, *routed});
+    };
+    if (writer.kind == component_kind::source && writer.type != "postgres") add(writer.topic);
+    for (const auto& each : writer.routes)
+        add(each.to);
+    return out;
+}
+
+std::string check_reader_masks(const component_list& all, const component& writer,
+                               std::span<const former_topic> former) {
+    component_list sinks;
+    std::ranges::copy_if(all, std::back_inserter(sinks),
+                         [](const component* each) { return has_topic_masks(*each); });
+    if (sinks.empty()) return {};
+    for (const auto& topic : former) {
+        const auto still_writes = [&](const component* each) {
+            return each->name != writer.name && each->type == writer.type &&
+                   may_write(*each, topic.topic);
+        };
+        if (!topic.is_own && std::ranges::any_of(all, still_writes)) continue;
+        for (const auto& now : successors_of(writer, topic, former)) {
+            for (const auto* sink : sinks) {
+                if (auto why = check_sink(*sink, topic, now); !why.empty()) return why;
+            }
+        }
+    }
+    return {};
+}
+
+}  // namespace weir::connect::pipeline

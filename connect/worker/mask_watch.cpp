@@ -1,0 +1,123 @@
+#include "connect/worker/mask_watch.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/crc32c.hpp"
+#include "connect/data/column_types.hpp"
+#include "connect/pipeline/sink_steps.hpp"
+#include "connect/pipeline/step_facts.hpp"
+#include "connect/worker/core/commit_mark.hpp"
+#include "connect/worker/group_offsets.hpp"
+#include "connect/worker/topic_watch.hpp"
+
+namespace weir::connect::worker {
+namespace {
+
+void list_names(const weir_value& row, std::vector<std::string_view>& into) {
+    into.clear();
+    if (row.kind == WEIR_STRUCT && row.schema != nullptr) {
+        for (const auto& each : std::span(row.schema->fields, row.schema->field_count))
+            into.push_back(data::view(each.name));
+    } else if (row.kind == WEIR_MAP) {
+        const auto pairs = data::items(row);
+        for (std::size_t index = 0; index < pairs.size(); index += 2) {
+            if (pairs[index].kind == WEIR_STRING) into.push_back(data::text(pairs[index]));
+        }
+    }
+}
+
+std::uint32_t table_in(const weir_value& source) {
+    std::uint32_t out = 0;
+    for (const auto* name : {"db", "schema", "table"}) {
+        const auto* part = data::find_field(source, name);
+        if (part != nullptr && part->kind == WEIR_STRING)
+            out = base::crc32c(base::as_bytes(data::text(*part)), out);
+    }
+    return out;
+}
+
+// The unchanged TOAST values that an update leaves out.
+std::vector<std::string> omitted_columns(std::string_view header, const weir_value& row) {
+    if (!header.contains(";o(")) return {};
+    return data::read_types_header(header, row).value_or(data::row_types()).omitted;
+}
+
+std::string describe(const kafka::message& at, const core::field_history::rename& found) {
+    return fmt::format(
+        "{0}-{1}@{2} lacks the hidden field \"{3}\", and has the new field \"{4}\". If a hidden "
+        "field was renamed, hide its new name too; if it is gone, stop hiding it in this topic",
+        at.topic, at.partition, at.offset, fmt::join(found.lost, "\", \""),
+        fmt::join(found.added, "\", \""));
+}
+
+}  // namespace
+
+mask_watch::mask_watch(const task_setup& setup)
+    : setup_(setup),
+      has_masks_(std::ranges::any_of(setup.component->smt, pipeline::hides_values) ||
+                 !pipeline::list_of(*setup.component, "field.exclude.list").empty()) {
+    setup.history->topic_fields.clear();
+}
+
+read_result mask_watch::load(const kafka::message& next, core::field_history& into) const {
+    const auto listing = setup_.topics->list([this] { return setup_.control->is_ending(); });
+    if (!listing) return std::unexpected(asked());
+    if (listing->error) return std::unexpected(may_heal(listing->error->text));
+    std::vector<kafka::topic_info> own;
+    std::ranges::copy_if(listing->topics, std::back_inserter(own),
+                         [&](const auto& each) { return each.name == next.topic; });
+    const auto committed = group_offsets_reader(*setup_.options).read(setup_, own);
+    // A sink that keeps its offsets in its destination can run without its group.
+    if (!committed && committed.error().code == kafka::group_denied) return {};
+    if (!committed) return std::unexpected(may_heal(offsets_problem(setup_, committed.error())));
+    bool is_rewound = false;
+    for (const auto& each : *committed) {
+        into.merge(core::read_mark(each.metadata, each.offset).fields);
+        is_rewound |= each.partition == next.partition && each.offset > next.offset;
+    }
+    // A restored target gets records from before the stored fields, which would look renamed.
+    if (is_rewound) into.clear();
+    return {};
+}
+
+read_result mask_watch::check_row(const kafka::message& message, const record_decoder& decoder) {
+    using enum pipeline::topic_shape;
+    auto found = topics_.find(message.topic);
+    if (found == topics_.end()) {
+        const std::string name(message.topic);
+        watched_topic added{.hidden = pipeline::hidden_inputs(*setup_.component, name)};
+        const auto& ask = setup_.options->shape_of;
+        if (ask && !added.hidden.empty()) added.shape = ask(name);
+        found = topics_.emplace(name, std::move(added)).first;
+    }
+    auto& [name, topic] = *found;
+    if (topic.hidden.empty()) return {};
+    const auto& value = decoder.original();
+    const auto* source = data::find_field(value, "source");
+    const auto* after = data::find_field(value, "after");
+    const bool is_event =
+        source != nullptr && after != nullptr && data::find_field(value, "op") != nullptr;
+    // Otherwise a record with other fields may just be of another kind.
+    const bool is_typed = !decoder.types_header().empty() || value.kind == WEIR_STRUCT;
+    if (!is_event && !(is_typed && topic.shape == one_table)) return {};
+    const auto& row = is_event ? *after : value;
+    list_names(row, names_);
+    if (names_.empty()) return {};
+    const auto omitted = omitted_columns(decoder.types_header(), row);
+    names_.insert(names_.end(), omitted.begin(), omitted.end());
+    const core::field_history::row next{names_, topic.shape == one_table ? 0 : table_in(*source)};
+    // Another task may have seen more fields meanwhile.
+    if (topic.fields.stored().empty() ||
+        (setup_.component->tasks > 1 && topic.fields.has_new_field(next))) {
+        if (auto loaded = load(message, topic.fields); !loaded) return loaded;
+    }
+    if (const auto renamed = topic.fields.add(next, topic.hidden))
+        return std::unexpected(cannot_heal(describe(message, *renamed)));
+    if (auto& stored = setup_.history->topic_fields[name]; stored != topic.fields.stored())
+        stored = topic.fields.stored();
+    return {};
+}
+
+}  // namespace weir::connect::worker

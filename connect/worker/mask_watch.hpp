@@ -1,0 +1,38 @@
+// mask_watch: stops a sink before it writes a field that it hid under another name. Any
+// earlier component or the database may have renamed it. Belongs to the thread of its run.
+#pragma once
+
+#include "connect/kafka/consumer.hpp"
+#include "connect/worker/core/field_history.hpp"
+#include "connect/worker/group_reader.hpp"
+#include "connect/worker/record_decoder.hpp"
+
+namespace weir::connect::worker {
+
+class mask_watch {
+  public:
+    // `setup` outlives it.
+    explicit mask_watch(const task_setup& setup);
+
+    // The first call for a topic reads the sink's offsets.
+    read_result check(const kafka::message& message, const record_decoder& decoder) {
+        return has_masks_ ? check_row(message, decoder) : read_result();
+    }
+
+  private:
+    struct watched_topic {
+        std::vector<std::string> hidden;
+        pipeline::topic_shape shape = pipeline::topic_shape::unknown;
+        core::field_history fields = {};
+    };
+
+    read_result check_row(const kafka::message& message, const record_decoder& decoder);
+    read_result load(const kafka::message& next, core::field_history& into) const;
+
+    const task_setup& setup_;
+    bool has_masks_;
+    std::map<std::string, watched_topic, std::less<>> topics_;
+    std::vector<std::string_view> names_;  // of the current row
+};
+
+}  // namespace weir::connect::worker

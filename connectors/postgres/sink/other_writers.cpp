@@ -1,0 +1,37 @@
+#include "connectors/postgres/sink/other_writers.hpp"
+
+namespace weir::connectors::postgres {
+
+database_result<writer_times> read_other_writers(sql_session& on, const sink_options& options,
+                                                 const stored_table& feed) {
+    const auto rows = on.query(
+        "SELECT sink, (extract(epoch FROM updated_at) * 1e6)::bigint AS at FROM " +
+            state_table(options, "sinks") + " WHERE sink <> $1 AND sink IN (SELECT sink FROM " +
+            state_table(options, "notes") +
+            " WHERE target_schema = $2 AND target_table = $3 GROUP BY sink "
+            "HAVING bool_and(topic <> $4))",
+        {options.name, feed.target.schema, feed.target.table, feed.topic});
+    if (!rows) return std::unexpected(rows.error());
+    writer_times out;
+    for (const auto& each : *rows)
+        out[each.string("sink")] = each.number<std::int64_t>("at");
+    return out;
+}
+
+database_result<std::string> find_intruder(sql_session& on, const sink_options& options,
+                                           const stored_table& feed, writer_times& known) {
+    const auto writers = read_other_writers(on, options, feed);
+    if (!writers) return std::unexpected(writers.error());
+    std::string out;
+    for (const auto& [name, committed_us] : *writers) {
+        auto& known_us = known[name];
+        if (known_us == runs_beside) continue;
+        const auto is_connected = is_sink_connected(on, {options.state_schema, name}, options);
+        if (!is_connected) return std::unexpected(is_connected.error());
+        if (!*is_connected && committed_us > known_us) out = name;
+        known_us = *is_connected ? runs_beside : committed_us;
+    }
+    return out;
+}
+
+}  // namespace weir::connectors::postgres

@@ -1,0 +1,149 @@
+"""Goal: a cutover and its undoing, and an edit of the form of a topic's records, leave a Postgres
+copy right, or a problem whose remedy makes it right.
+Method: short scenarios (sync_pair.py) that compare the copy with a query of the source."""
+from postgres_capture import component
+from sync_edits import PLAIN, TOPIC, await_idle_slots, effects, problem, reset
+from sync_pair import EVOLVING, full_scenario, main
+
+ITEMS = """create table items(id int primary key, n int, at timestamp);
+    insert into items select g, g, '2024-01-01 07:00' from generate_series(1, 3) g"""
+COPY = "select id, n from report"
+
+
+def capture(sync, name="shop", **options):
+    return component("source", name, {"dsn": sync.source.dsn, "slot.name": sync.name, **PLAIN,
+                                      **options})
+
+
+def transform(name, columns, rest="", to=None):
+    sql = f'select {columns} from "{TOPIC}" {rest}'
+    return component("transform", name, {"sql": sql, "to": to or name}, None)
+
+
+def report(sync, topic, name="copy"):
+    return sync.sink(name, EVOLVING | {"from": [topic], "table": "report"})
+
+
+def start(sync, text):
+    sync.source(ITEMS)
+    sync.weir.write(text)
+    sync.weir.start()
+
+
+def has_factor(sync, factor):
+    sync.expect(COPY, *((row, row * factor) for row in (1, 2, 3)))
+
+
+def undo_needs_a_reset(sync, text, name, pattern):
+    """`text` gives the pipeline in which version "a" or "b" writes the copy."""
+    start(sync, text("a"))
+    has_factor(sync, 1)
+    sync.reload(text("b"))
+    sync.until(lambda: sync.target("select from report where n = 6") or sync.weir.trace("b"), "b")
+    if sync.weir.trace("b"):
+        reset(sync, "b")
+    has_factor(sync, 2)
+    sync.reload(text("a"))
+    problem(sync, name, f"{pattern}.*weir reset {name}")
+    sync.crash_weir()
+    problem(sync, name, pattern)
+    reset(sync, name)
+    has_factor(sync, 1)
+    sync.until(lambda: not sync.weir.trace(name), "no problem")
+
+
+def views(sync):
+    return (capture(sync) + transform("va", "id, max(n) as n", "group by id") +
+            transform("vb", "id, max(n) * 2 as n", "group by id"))
+
+
+@full_scenario
+def topic_returns_to_a_sink(sync):
+    undo_needs_a_reset(sync, lambda which: views(sync) + report(sync, "v" + which) +
+                       transform("b", "id", to="unused"), "copy", "no longer reads")
+
+
+@full_scenario
+def sink_returns_to_a_table(sync):
+    undo_needs_a_reset(sync, lambda which: views(sync) + report(sync, "v" + which, which), "a",
+                       "the sink b has written table public.report")
+
+
+@full_scenario
+def stateless_sql_returns_to_a_topic(sync):
+    def text(which):
+        columns = "id, n" if which == "a" else "id, n * 2 as n"
+        return capture(sync) + transform(which, columns, to="out") + report(sync, "out")
+    undo_needs_a_reset(sync, text, "a", "3 with other values")
+
+
+@full_scenario
+def rows_in_place_of_events_are_a_problem(sync):
+    start(sync, capture(sync) + sync.sink("copy", EVOLVING))
+    sync.expect("select id from items", 1, 2, 3)
+    flat = capture(sync, format="flat") + sync.sink("copy", EVOLVING)
+    assert "different tables" in effects(sync, flat)["shop"]
+    sync.reload(flat)
+    sync.source("update items set n = 9")
+    problem(sync, "copy", "divided between.*delete the topic and reset its writer")
+    with sync.client() as client:
+        assert client.delete_topics([TOPIC]) == {TOPIC: 0}
+    reset(sync, "shop")
+    reset(sync, "copy")
+    sync.expect("select n from shop_public_items", 9, 9, 9)
+    sync.until(lambda: not sync.weir.trace("copy"), "no problem")
+
+
+@full_scenario
+def finer_type_is_a_problem(sync):
+    def text(time):
+        return (capture(sync) + transform("v", f"id, max(at){time} as at", "group by id") +
+                report(sync, "v"))
+    start(sync, text("::date"))
+    sync.expect("select id from report", 1, 2, 3)
+    sync.reload(text(""))
+    sync.run_remedy(sync.problem("rounds its new values"))
+    reset(sync, "copy")
+    sync.expect("select distinct at::text from report", "2024-01-01 07:00:00")
+    sync.until(lambda: not sync.weir.trace("copy"), "no problem")
+
+
+@full_scenario
+def stateless_sql_gets_a_table_with_another_key(sync):
+    def text(sql):
+        options = {"sql": sql, "to": "out"}
+        return capture(sync) + component("transform", "t", options, None) + report(sync, "out")
+    sync.source("create table parts(item int, line int, primary key (item, line));"
+                "insert into parts values (1, 1), (1, 2)")
+    start(sync, text(f'select id, n from "{TOPIC}"'))
+    has_factor(sync, 1)
+    sync.reload(text('select item, line from "shop.public.parts"'))
+    sync.run_remedy(sync.problem("DELETE FROM"))
+    reset(sync, "t")
+    for line in (3, 4):
+        sync.source(f"insert into parts values (1, {line})")
+        sync.expect("select line from report", *range(1, line + 1))
+        sync.until(lambda: not sync.weir.trace("copy"), "no problem")
+        reset(sync, "copy")
+
+
+@full_scenario
+def source_whose_idle_slot_was_replaced_reports_the_gap(sync):
+    def run_alone(name, **options):
+        sync.reload(capture(sync, name, **options) + report(sync, f"{name}.*", "to_" + name))
+        row = sync.source.value("insert into items select max(id) + 1 from items returning id")
+        sync.expect(f"select id from report where id = {row}", row)
+        sync.reload("")
+        await_idle_slots(sync)
+    start(sync, "")
+    run_alone("shop")
+    sync.source(f"select pg_drop_replication_slot('{sync.name}')")
+    run_alone("east")
+    sync.source("delete from items where id = 1")
+    run_alone("shop", on_gap="resnapshot")
+    sync.reload(capture(sync, "east"))
+    problem(sync, "east", "are missing")
+
+
+if __name__ == "__main__":
+    main()

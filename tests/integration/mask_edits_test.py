@@ -1,0 +1,168 @@
+"""Goal: no edit of a writer and no migration lets a sink write a column that its `smt` hides.
+Method: a Postgres copy and a file behind a capture; both are searched for the clear values."""
+import pathlib
+
+from postgres_capture import component
+from sync_edits import PLAIN, effects, problem, reset
+from sync_pair import EVOLVING, full_scenario, main
+
+USERS = """create table users(id int primary key, name text, email text);
+    insert into users select g, 'n', 'secret' || g from generate_series(1, 3) g"""
+UNWRAP = {"type": "ExtractNewRecordState"}
+TOPIC = "shop.public.users"
+
+
+def mask(fields="email", topic=None):
+    step = {"type": "MaskField$Value", "fields": fields, "replacement": "hidden"}
+    return step | ({"predicate": {"type": "TopicNameMatches", "pattern": topic}} if topic else {})
+
+
+def capture(sync, name="shop", **options):
+    return component("source", name, {"dsn": sync.source.dsn, "slot.name": f"{sync.name}_{name}",
+                                      "partitions": 3, **PLAIN, **options})
+
+
+def output(sync):
+    return pathlib.Path(sync.weir.file).with_name("users.jsonl")
+
+
+def sinks(sync, topics, *steps):
+    shared = {"from": [topics], "smt": [UNWRAP, *steps]}
+    return (sync.sink("copy", EVOLVING | shared | {"table": "users", "insert.mode": "upsert",
+                                                   "primary.key.mode": "record_key"}) +
+            component("sink", "lines", shared | {"path": str(output(sync))}, "file"))
+
+
+def start(sync, text):
+    sync.source(USERS)
+    sync.weir.write(text)
+    sync.weir.start()
+    arrives(sync, 3)
+
+
+def arrives(sync, row):
+    sync.expect(f"select id from users where id = {row}", row)
+    sync.until(lambda: output(sync).exists() and f'"id":{row}' in output(sync).read_text(),
+               f"the file has row {row}")
+    assert "secret" not in output(sync).read_text() + str(sync.target("table users"))
+
+
+def stop_until_the_new_name_is_hidden(sync, writers, topic):
+    sync.source("insert into users values (4, 'n', 'secret4')")
+    for _ in range(2):
+        for name in ("copy", "lines"):
+            problem(sync, name, 'hidden field "email", and has the new field "contact"')
+        sync.crash_weir()
+    sync.reload(writers + sinks(sync, topic, mask("email,contact")))
+    arrives(sync, 4)
+
+
+@full_scenario
+def alias_in_sql_stops_the_sinks(sync):
+    def writers(columns):
+        sql = f'select id, {columns} from "{TOPIC}"'
+        return capture(sync) + component("transform", "t", {"sql": sql, "to": "out"}, None)
+    start(sync, writers("name, email") + sinks(sync, "out", mask()))
+    sync.reload(writers("lower(email) as contact") + sinks(sync, "out", mask()))
+    stop_until_the_new_name_is_hidden(sync, writers("lower(email) as contact"), "out")
+
+
+@full_scenario
+def step_of_the_source_stops_the_sinks(sync):
+    start(sync, capture(sync) + sinks(sync, TOPIC, mask()))
+    rename = {"type": "ReplaceField$Value", "renames": "email:contact"}
+    edited = capture(sync, smt=[UNWRAP, rename])
+    sync.reload(edited + sinks(sync, TOPIC, mask()))
+    stop_until_the_new_name_is_hidden(sync, edited, TOPIC)
+
+
+@full_scenario
+def renamed_column_stops_the_sinks(sync):
+    start(sync, capture(sync) + sinks(sync, TOPIC, mask()))
+    sync.weir.stop()
+    sync.source("alter table users rename email to contact")
+    sync.weir.start()
+    stop_until_the_new_name_is_hidden(sync, capture(sync), TOPIC)
+
+
+@full_scenario
+def omitted_toast_value_is_still_known(sync):
+    writer = capture(sync, toast="omit", partitions=1)
+    start(sync, writer + sinks(sync, TOPIC, mask()))
+    sync.source("""alter table users alter email set storage external;
+        update users set email = repeat('secret', 999) where id = 1""")
+    sync.source("alter table users add city text; update users set name = 'm' where id = 1")
+    sync.expect("select name from users where id = 1", "m")
+    sync.source("alter table users rename email to contact")
+    stop_until_the_new_name_is_hidden(sync, writer, TOPIC)
+
+
+@full_scenario
+def typo_in_a_column_rule_is_refused(sync):
+    def text(column):
+        return sync.components(EVOLVING, {"columns.mask": ["public.users." + column]})
+    sync.source(USERS)
+    sync.weir.write(text("email"))
+    sync.weir.start()
+    sync.expect("select email from users", *["****"] * 3)
+    sync.streaming()
+    assert "refusal: the edit would reveal" in effects(sync, text("emial"))["shop"]
+    sync.reload(text("emial"))
+    problem(sync, "shop", "reveal a hidden column of public.users")
+    sync.source("insert into users values (4, 'n', 'secret4')")
+    sync.reload(text("email"))
+    sync.expect("select email from users", *["****"] * 4)
+
+
+@full_scenario
+def dropped_and_added_columns_pass(sync):
+    start(sync, capture(sync, partitions=1) + sinks(sync, TOPIC, mask()))
+    sync.source("alter table users drop email; insert into users values (4, 'n')")
+    sync.source("alter table users add city text; insert into users values (5, 'n', 'Ulm')")
+    arrives(sync, 5)
+    reset(sync, "copy")
+    sync.source("insert into users values (6)")
+    arrives(sync, 6)
+
+
+def new_topic_waits_for_the_mask(sync, name, edited):
+    start(sync, capture(sync) + sinks(sync, "*.users", mask(topic=TOPIC)))
+    text = edited + sinks(sync, "*.users", mask(topic=TOPIC))
+    assert "refusal: sink." in effects(sync, text)[name]
+    sync.reload(text)
+    problem(sync, name, f'field "email" in {TOPIC}, but would write it from next.public.users')
+    sync.crash_weir()
+    problem(sync, name, "would write it from")
+    sync.source("insert into users values (4, 'n', 'secret4')")
+    sync.reload(edited + sinks(sync, "*.users", mask(topic=".*users")))
+    sync.weir.ask("POST", f"/connectors/{name}/restart?includeTasks=true")
+    arrives(sync, 4)
+
+
+@full_scenario
+def new_prefix_waits_for_the_mask(sync):
+    new_topic_waits_for_the_mask(sync, "shop", capture(sync, **{"topic.prefix": "next"}))
+
+
+@full_scenario
+def renamed_source_waits_for_the_mask(sync):
+    new_topic_waits_for_the_mask(sync, "next", capture(sync, "next"))
+
+
+@full_scenario
+def new_output_of_sql_is_refused(sync):
+    def text(topic):
+        options = {"sql": f'select id, email from "{TOPIC}"', "to": topic}
+        return (capture(sync) + component("transform", "t", options, None) +
+                sinks(sync, "out*", mask(topic="out")))
+    start(sync, text("out"))
+    assert "refusal: sink." in effects(sync, text("out2"))["t"]
+    sync.reload(text("out2"))
+    problem(sync, "t", "would write it from out2")
+    sync.source("insert into users values (4, 'n', 'secret4')")
+    sync.reload(text("out"))
+    arrives(sync, 4)
+
+
+if __name__ == "__main__":
+    main()
