@@ -277,7 +277,8 @@ read_result former_rows::check() {
     if (auto noted = note_inputs(); !noted) return noted;
     if (history_ == core::sql_history::same && has_other_inputs(*offsets, inputs_word_)) {
         history_ = core::sql_history::unstarted;
-        only_surplus_counts_ = !has_inputs_word(*offsets, core::unknown_inputs);
+        only_surplus_counts_ = !has_inputs_word(*offsets, core::unknown_inputs) ||
+                               core::may_be_volatile(setup_.component->stream.sql);
     }
     ask_at_ms_ = base::steady_ms() + id_check_interval_ms;
     for (const auto& each : *offsets)
@@ -322,7 +323,6 @@ read_result former_rows::compare_rows(const offset_list& offsets) {
     }
     if (done) done = replay.compare(consumed);
     if (done) {
-        // Values such as now() differ in each comparison.
         if (only_surplus_counts_ && replay.differences().surplus == 0) return {};
         const auto found = finding(setup_, replay);
         if (!found.empty()) problem_ = found + "; " + remedy(setup_, replay);

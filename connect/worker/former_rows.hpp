@@ -54,7 +54,7 @@ class former_rows {
     core::partition_offsets committed_;
     core::sql_history history_ = core::sql_history::same;
     bool is_mixed_ = false;
-    bool only_surplus_counts_ = false;  // the SQL is the same, and only an input has changed
+    bool only_surplus_counts_ = false;  // other values are no sign of another writer
     bool awaits_input_ = false;         // check() has found no topic to compare the output with
     std::string problem_;
 };

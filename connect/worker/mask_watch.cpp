@@ -38,6 +38,12 @@ std::uint32_t table_in(const weir_value& source) {
     return out;
 }
 
+// Such a row may have only the key columns.
+bool is_rewritten_delete(const weir_value& row) {
+    const auto* mark = data::find_field(row, "__deleted");
+    return mark != nullptr && mark->kind == WEIR_STRING && data::text(*mark) == "true";
+}
+
 // The unchanged TOAST values that an update leaves out.
 std::vector<std::string> omitted_columns(std::string_view header, const weir_value& row) {
     if (!header.contains(";o(")) return {};
@@ -46,8 +52,9 @@ std::vector<std::string> omitted_columns(std::string_view header, const weir_val
 
 std::string describe(const kafka::message& at, const core::field_history::rename& found) {
     return fmt::format(
-        "{0}-{1}@{2} lacks the hidden field \"{3}\", and has the new field \"{4}\". If a hidden "
-        "field was renamed, hide its new name too; if it is gone, stop hiding it in this topic",
+        "{0}-{1}@{2} lacks the hidden field \"{3}\", and has the new field \"{4}\". If the field "
+        "was renamed, hide its new name too. Otherwise list the fields to write, in `include` of "
+        "ReplaceField or in field.include.list",
         at.topic, at.partition, at.offset, fmt::join(found.lost, "\", \""),
         fmt::join(found.added, "\", \""));
 }
@@ -57,7 +64,8 @@ std::string describe(const kafka::message& at, const core::field_history::rename
 mask_watch::mask_watch(const task_setup& setup)
     : setup_(setup),
       has_masks_(std::ranges::any_of(setup.component->smt, pipeline::hides_values) ||
-                 !pipeline::list_of(*setup.component, "field.exclude.list").empty()) {
+                 !pipeline::list_of(*setup.component, "field.exclude.list").empty() ||
+                 !pipeline::list_of(*setup.component, "field.include.list").empty()) {
     setup.history->topic_fields.clear();
 }
 
@@ -89,28 +97,27 @@ read_result mask_watch::check_row(const kafka::message& message, const record_de
         const std::string name(message.topic);
         watched_topic added{.hidden = pipeline::hidden_inputs(*setup_.component, name)};
         const auto& ask = setup_.options->shape_of;
-        if (ask && !added.hidden.empty()) added.shape = ask(name);
+        if (ask) added.shape = ask(name);
         found = topics_.emplace(name, std::move(added)).first;
     }
     auto& [name, topic] = *found;
-    if (topic.hidden.empty()) return {};
     const auto& value = decoder.original();
     const auto* source = data::find_field(value, "source");
     const auto* after = data::find_field(value, "after");
     const bool is_event =
         source != nullptr && after != nullptr && data::find_field(value, "op") != nullptr;
-    // Otherwise a record with other fields may just be of another kind.
+    // Only these records have the same fields until an edit or a migration changes them.
     const bool is_typed = !decoder.types_header().empty() || value.kind == WEIR_STRUCT;
     if (!is_event && !(is_typed && topic.shape == one_table)) return {};
     const auto& row = is_event ? *after : value;
     list_names(row, names_);
-    if (names_.empty()) return {};
+    if (names_.empty() || is_rewritten_delete(row)) return {};
     const auto omitted = omitted_columns(decoder.types_header(), row);
     names_.insert(names_.end(), omitted.begin(), omitted.end());
     const core::field_history::row next{names_, topic.shape == one_table ? 0 : table_in(*source)};
-    // Another task may have seen more fields meanwhile.
+    // Another task may have seen a later row meanwhile.
     if (topic.fields.stored().empty() ||
-        (setup_.component->tasks > 1 && topic.fields.has_new_field(next))) {
+        (setup_.component->tasks > 1 && topic.fields.has_other_fields(next))) {
         if (auto loaded = load(message, topic.fields); !loaded) return loaded;
     }
     if (const auto renamed = topic.fields.add(next, topic.hidden))

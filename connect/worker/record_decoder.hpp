@@ -32,8 +32,8 @@ class record_decoder {
     std::expected<std::optional<weir_record>, errors::failure> decode(const kafka::message& from);
     // Whether the sink has transforms, and the last record was the change of a row before them.
     bool has_transformed_change() const { return has_transformed_change_; }
-    // The value of the last record before the transforms. Without transforms it is null, except for
-    // a row that is no change: a sink knows only the columns of changes across restarts.
+    // The value of the last record before the transforms, for mask_watch. Without transforms it is
+    // null for change events and the rows of views, whose columns the sink itself compares.
     const weir_value& original() const { return original_; }
     // Of the last record; empty if it has none.
     std::string_view types_header() const {

@@ -70,6 +70,19 @@ def sink_returns_to_a_table(sync):
 
 
 @full_scenario
+def new_sink_of_a_dropped_table_has_no_problem(sync):
+    start(sync, views(sync) + report(sync, "vb", "b"))
+    has_factor(sync, 2)
+    sync.reload(views(sync))
+    sync.target("drop table report")
+    sync.reload(views(sync) + report(sync, "va", "a"))
+    has_factor(sync, 1)
+    sync.expect("select definition->'other_writers'->>'b' is not null from weir.notes "
+                "where sink = 'a'", True)
+    assert not sync.weir.trace("a")
+
+
+@full_scenario
 def stateless_sql_returns_to_a_topic(sync):
     def text(which):
         columns = "id, n" if which == "a" else "id, n * 2 as n"

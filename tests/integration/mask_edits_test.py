@@ -140,6 +140,18 @@ def new_topic_waits_for_the_mask(sync, name, edited):
 
 
 @full_scenario
+def list_of_fields_lets_a_replaced_column_pass(sync):
+    start(sync, capture(sync) + sinks(sync, TOPIC, mask()))
+    sync.source("alter table users drop email, add city text; insert into users values (4)")
+    problem(sync, "copy", "list the fields to write")
+    listed = {"type": "ReplaceField$Value", "include": "id,name,city"}
+    for row, steps in ((5, (mask(), listed)), (6, (mask(),))):
+        sync.reload(capture(sync) + sinks(sync, TOPIC, *steps))
+        sync.source(f"insert into users values ({row})")
+        arrives(sync, row)
+
+
+@full_scenario
 def new_prefix_waits_for_the_mask(sync):
     new_topic_waits_for_the_mask(sync, "shop", capture(sync, **{"topic.prefix": "next"}))
 

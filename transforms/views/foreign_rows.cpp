@@ -175,7 +175,7 @@ result<loss_list> foreign_rows::judge() const {
     return losses;
 }
 
-// A new state cannot see that its input was deleted, so the results say it.
+// Marks results that count a deleted topic, so that a new state does not overwrite them.
 bool foreign_rows::pass_on(const data::topic_record& result) {
     if (!result.value || !counts_deleted_events()) return next_.on_result(result);
     std::vector headers(result.headers.begin(), result.headers.end());

@@ -1,5 +1,5 @@
-// field_history: the names of the fields that a sink has seen in one topic. It finds a hidden field
-// that has probably been renamed: a row lacks it, and has a field that no earlier row had. Pure.
+// field_history: the names of the fields in the latest row of each table of one topic. It finds a
+// hidden field that has probably been renamed: the next row lacks it, and has a new field. Pure.
 // ../FORMAT.md specifies its stored form.
 #pragma once
 
@@ -15,7 +15,7 @@ namespace weir::connect::worker::core {
 
 class field_history {
   public:
-    // Takes the stored form, unless it has a later one.
+    // Replaces the history if `stored` has a higher version.
     void merge(std::string_view stored);
     // Empty before the first row.
     const std::string& stored() const { return stored_; }
@@ -29,16 +29,22 @@ class field_history {
         std::vector<std::string> lost;   // hidden fields
         std::vector<std::string> added;  // any of them may be the new name
     };
-    bool has_new_field(const row& next) const;
+    // Whether they differ from those of the table's previous row since the last merge.
+    bool has_other_fields(const row& next) const;
     // A row that shows a rename is not added, so it is found again.
     std::optional<rename> add(const row& next, std::span<const std::string> hidden);
 
   private:
+    struct table_fields {
+        std::vector<std::uint32_t> hashes;      // those of hidden fields come first
+        std::optional<std::uint32_t> checksum;  // of all names; not stored
+    };
+
+    bool is_known(std::string_view name, std::uint32_t table) const;
     std::optional<rename> find_rename(const row& next, std::span<const std::string> hidden) const;
     void store();
 
-    std::map<std::uint32_t, bool> fields_;   // by hash; true if the field is hidden
-    std::optional<std::uint32_t> last_row_;  // a checksum of its names
+    std::map<std::uint32_t, table_fields> tables_;
     std::int64_t version_ = 0;
     std::string stored_;
 };

@@ -53,6 +53,13 @@ std::string stamp_of_sql(std::string_view sql) {
     return fmt::format("sql={:08x}", base::crc32c(base::as_bytes(text)));
 }
 
+bool may_be_volatile(std::string_view sql) {
+    const auto text = without_layout(sql);
+    constexpr std::string_view calls[] = {"now(",      "current_date", "current_time",
+                                          "localtime", "_timestamp()", "random"};
+    return std::ranges::any_of(calls, [&](auto each) { return text.contains(each); });
+}
+
 std::string_view stamp_in(std::string_view metadata) {
     const auto word = metadata.substr(metadata.rfind(' ') + 1);
     return word.starts_with("sql=") ? word : std::string_view();

@@ -14,6 +14,8 @@ inline constexpr std::string_view mixed_stamp = "sql=mixed";
 
 // Equal for texts that differ only in their layout and comments.
 std::string stamp_of_sql(std::string_view sql);
+// Whether it may call a function such as now(), whose value differs in each run.
+bool may_be_volatile(std::string_view sql);
 // Empty if the metadata has none.
 std::string_view stamp_in(std::string_view metadata);
 

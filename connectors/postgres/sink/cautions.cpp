@@ -112,7 +112,8 @@ std::string rounding_of(const outline_change& change, const target_table& table)
         if (!rounds(column, each.type)) continue;
         return "column " + each.name + " of table " + table.name.text() + " has the type " +
                column.declared_type + ", which rounds its new values; run: ALTER TABLE " +
-               table.name.quoted() + " ALTER COLUMN " + column.quoted + " TYPE " + each.type + ";";
+               table.name.quoted() + " ALTER COLUMN " + column.quoted + " TYPE " + each.type +
+               "; then ";
     }
     return {};
 }

@@ -18,8 +18,8 @@ struct outline_change {
 // Why writing the new columns may reveal an excluded one; empty if it cannot.
 std::string exposure_of(const outline_change& change, const sink_options& options,
                         std::string_view topic);
-// Why the table rounds a column whose type has become finer, with the SQL that changes it; empty if
-// it rounds none.
+// Why the table rounds a column whose type has become finer, for table_notes::note_difference();
+// empty if it rounds none.
 std::string rounding_of(const outline_change& change, const target_table& table);
 
 }  // namespace weir::connectors::postgres

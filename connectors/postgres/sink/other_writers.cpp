@@ -4,13 +4,13 @@ namespace weir::connectors::postgres {
 
 database_result<writer_times> read_other_writers(sql_session& on, const sink_options& options,
                                                  const stored_table& feed) {
-    const auto rows = on.query(
-        "SELECT sink, (extract(epoch FROM updated_at) * 1e6)::bigint AS at FROM " +
-            state_table(options, "sinks") + " WHERE sink <> $1 AND sink IN (SELECT sink FROM " +
-            state_table(options, "notes") +
-            " WHERE target_schema = $2 AND target_table = $3 GROUP BY sink "
-            "HAVING bool_and(topic <> $4))",
-        {options.name, feed.target.schema, feed.target.table, feed.topic});
+    const auto rows =
+        on.query("SELECT sink, (extract(epoch FROM updated_at) * 1e6)::bigint AS at FROM " +
+                     state_table(options, "sinks") +
+                     " s WHERE sink <> $1 AND (SELECT bool_and(topic <> $4) FROM " +
+                     state_table(options, "notes") +
+                     " WHERE sink = s.sink AND target_schema = $2 AND target_table = $3)",
+                 {options.name, feed.target.schema, feed.target.table, feed.topic});
     if (!rows) return std::unexpected(rows.error());
     writer_times out;
     for (const auto& each : *rows)

@@ -11,7 +11,7 @@ namespace weir::connectors::postgres {
 namespace {
 
 constexpr std::int64_t check_interval_ms = 2000;
-// By then, the other sinks of the same reload or start have stopped or connected.
+// The time that the other sinks of a reload or start get to stop or to connect.
 constexpr std::int64_t writers_settle_ms = 4000;
 constexpr std::size_t checked_tables_max = 20;
 // The pause after a scan of a table, as a multiple of its duration.
@@ -255,8 +255,7 @@ database_result<noted_table*> table_notes::find(const stored_table& feed) {
     table.note.is_reset = false;
     table.stored = {.topic = feed.topic, .source = feed.source, .target = feed.target};
     changed_.insert(name);
-    table.note.other_writers.emplace();
-    if (*filled && database_.has_notes()) {
+    if (database_.has_notes()) {
         auto writers = read_other_writers(database_.session(), options_, table.stored);
         if (!writers) return std::unexpected(writers.error());
         table.note.other_writers = std::move(*writers);
@@ -483,6 +482,10 @@ void table_notes::note_types(noted_table& table) {
 
 void table_notes::note_difference(noted_table& table, const std::string& text) {
     if (std::exchange(table.note.difference, text) != text) note_change(table);
+}
+
+void table_notes::forget_difference(noted_table& table, const std::string& text) {
+    if (table.note.difference == text) note_difference(table, {});
 }
 
 void table_notes::skip_column(noted_table& table, const std::string& name) {

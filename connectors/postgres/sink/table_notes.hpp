@@ -38,7 +38,7 @@ struct table_note {
     bool is_reloading = false;    // the flaw ends if the running load finishes
     bool has_types = false;       // the feed has had a record with typed columns
     bool was_left = false;        // `from` has lacked the topic since the feed last ran
-    std::string difference = {};  // a problem that only a reset ends, with the remedy
+    std::string difference = {};  // see table_notes::note_difference()
     std::optional<writer_times> other_writers = {};
 
     static table_note from_json(const std::string& text);
@@ -118,8 +118,9 @@ class table_notes {
     bool is_replaced(const stored_table& feed) const;
     // The feed has a record with typed columns.
     void note_types(noted_table& table);
-    // Only a reset ends this problem. `text` says what differs, and what to do before the reset.
+    // A load does not end this problem. `text` says what differs, and what to do before a reset.
     void note_difference(noted_table& table, const std::string& text);
+    void forget_difference(noted_table& table, const std::string& text);
     void skip_column(noted_table& table, const std::string& name);
     // A truncate has emptied the table.
     void start_anew(noted_table& table);

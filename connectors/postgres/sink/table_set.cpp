@@ -207,6 +207,14 @@ database_result<bool> table_set::has_no_rows(const sink_table& table) {
     return rows->empty();
 }
 
+// Whether no row is older than the open transaction.
+database_result<bool> table_set::has_only_own_rows(const sink_table& table) {
+    const auto rows = database_.session().query("SELECT FROM " + table.writer->table().reference +
+                                                " WHERE age(xmin) > 0 LIMIT 1");
+    if (!rows) return std::unexpected(rows.error());
+    return rows->empty();
+}
+
 // A sink that loads an empty table from old records passes through each key that they had.
 key_change table_set::key_change_for(const table_feed& feed, const weir_record& record,
                                      bool is_empty) const {
@@ -247,6 +255,9 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
     // The sink has asked the user to delete the rows with the old key.
     if (*is_empty && now.is_view) notes_.mend(*feed.noted);
     const auto keys = has_other_key ? key_change_for(feed, record, *is_empty) : key_change::waits;
+    const bool is_first_load = has_other_key && now.is_view && feed.noted->began_empty;
+    const auto are_rows_uncommitted = is_first_load ? has_only_own_rows(table) : false;
+    if (!are_rows_uncommitted) return std::unexpected(are_rows_uncommitted.error());
     const auto changed = evolve(database_,
                                 {table.name,
                                  table.writer ? &table.writer->table() : nullptr,
@@ -257,7 +268,7 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
                                  *parent,
                                  *is_empty,
                                  keys,
-                                 feed.noted->began_empty && !feed.noted->note.has_rows},
+                                 *are_rows_uncommitted},
                                 host_);
     if (!changed) return std::unexpected(changed.error());
     if (keys == key_change::may_delete_rows) {
@@ -268,8 +279,11 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
     }
     if (auto loaded = *changed ? reload(table) : database_result<void>(); !loaded) return loaded;
     if (knows_before && table.writer && feed.noted->is_copy) {
-        const auto rounding = rounding_of({before, now}, table.writer->table());
-        if (!rounding.empty()) notes_.note_difference(*feed.noted, rounding + " then ");
+        const auto& stored = table.writer->table();
+        // The problem ends if the change of the type is undone.
+        notes_.forget_difference(*feed.noted, rounding_of({now, before}, stored));
+        const auto rounding = rounding_of({before, now}, stored);
+        if (!rounding.empty()) notes_.note_difference(*feed.noted, rounding);
     }
     return {};
 }

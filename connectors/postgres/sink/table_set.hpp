@@ -89,6 +89,7 @@ class table_set {
     database_result<void> reload(sink_table& table);
     bool is_shared(const table_feed& feed) const;
     database_result<bool> has_no_rows(const sink_table& table);
+    database_result<bool> has_only_own_rows(const sink_table& table);
     key_change key_change_for(const table_feed& feed, const weir_record& record,
                               bool is_empty) const;
     database_result<void> fit(table_feed& feed, const table_outline& outline,

@@ -41,6 +41,13 @@ TEST(field_history, accepts_added_and_dropped_fields) {
     EXPECT_EQ(add(history, {"id", "mail"}), "email>mail");
 }
 
+TEST(field_history, finds_the_undoing_of_a_rename) {
+    field_history history;
+    EXPECT_EQ(add(history, {"id", "email"}), "");
+    EXPECT_EQ(add(history, {"id", "mail"}, {"mail"}), "");
+    EXPECT_EQ(add(history, {"id", "email"}, {"mail"}), "mail>email");
+}
+
 TEST(field_history, keeps_the_tables_of_a_topic_apart) {
     field_history history;
     EXPECT_EQ(add(history, {"id", "email"}, {"email"}, 1), "");
@@ -54,7 +61,7 @@ TEST(field_history, takes_the_latest_form_of_all_partitions) {
     const auto earlier = history.stored();
     add(history, {"id"});
     field_history restored;
-    for (const auto& each : {earlier, history.stored(), earlier, std::string("9:?"), {}})
+    for (const auto& each : {earlier, history.stored(), earlier, std::string("x,0:?"), {}})
         restored.merge(each);
     EXPECT_EQ(add(restored, {"id", "city"}), "");
 }
