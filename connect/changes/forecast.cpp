@@ -126,9 +126,7 @@ void add_unchanged_data(const component& before, const component& now, component
 
 bool masks_results_of(const component& sink, const component& transform) {
     const auto is_result = [&](const auto& input) { return may_write(transform, input); };
-    return sink.kind == component_kind::sink &&
-           std::ranges::any_of(sink.smt, pipeline::hides_values) &&
-           std::ranges::any_of(sink.from, is_result);
+    return has_field_masks(sink) && std::ranges::any_of(sink.from, is_result);
 }
 
 void add_unknown(const offsets::failure& cause, component_plan& into) {
@@ -275,17 +273,18 @@ void forecast_source(const component_edit& edit, component_plan& into) {
               "to read from the start instead, " + reset_command(*edit.now->component)});
 }
 
-void find_former_topics(const component_edit& edit, component_plan& into) {
+void find_former_output(const component_edit& edit, component_plan& into) {
     const auto& now = *edit.now->component;
     if (now.kind != component_kind::source || now.type != "postgres") {
-        if (edit.before) into.former_topics = named_outputs(*edit.before->component);
+        const auto* before = edit.before ? edit.before->component.get() : nullptr;
+        if (before != nullptr) into.former = {named_outputs(*before), list_aliases(*before)};
         return;
     }
     const offsets::access to(*edit.now);
     const auto ledgers = worker::read_all_table_topics(
         {.client = to.client(), .component = {}, .timeout = to.time_left()});
     if (!ledgers) return into.add({effect_kind::unknown, ledgers.error().text});
-    into.former_topics = worker::former_topics_of(now.state_name(), *ledgers);
+    into.former.topics = worker::former_topics_of(now.state_name(), *ledgers);
 }
 
 }  // namespace
@@ -341,7 +340,6 @@ void doubt_readers(const std::vector<component>& components, std::vector<compone
         return *std::ranges::find(plans.rbegin(), plans.rend(), each.name, &component_plan::name);
     };
     const auto is_sql = [](const std::string& change) { return change.starts_with("sql:"); };
-    const auto is_output = [](const std::string& change) { return change.starts_with("to:"); };
     const auto misfits = [](const effect& each) { return each.misfits_columns; };
     for (const auto& writer : components) {
         if (writer.routes.empty() || std::ranges::none_of(plan_of(writer).changes, is_sql))
@@ -350,14 +348,11 @@ void doubt_readers(const std::vector<component>& components, std::vector<compone
         const auto is_written = [&](const auto& route) { return writes_topic(writer, route.from); };
         for (const auto& reader : components) {
             if (masks_results_of(reader, writer)) {
-                const bool has_new_output = std::ranges::any_of(plan_of(writer).changes, is_output);
                 plan_of(reader).add(
                     {effect_kind::unknown,
-                     fmt::format("transform.{} changes its input; if that renames a column that "
-                                 "`smt` hides, {}",
-                                 writer.name,
-                                 has_new_output ? "its clear values are written"
-                                                : "the sink stops until it hides the new name")});
+                     fmt::format("transform.{} changes its input; a new column that is computed "
+                                 "from a hidden one stops the sink, or is written",
+                                 writer.name)});
             }
             if (&reader == &writer || std::ranges::none_of(reader.routes, is_written)) continue;
             auto& plan = plan_of(reader);
@@ -389,7 +384,7 @@ component_plan forecast(const component_edit& edit) {
     for (const auto& each : effects.value_or(std::vector<effect>()))
         out.add(each);
     if (!edit.now || out.outcome == action::refused) return out;
-    find_former_topics(edit, out);
+    find_former_output(edit, out);
     const auto& now = *edit.now->component;
     if (now.is_stateful && edit.is_reset) {
         forecast_view_reset(*edit.now, out);

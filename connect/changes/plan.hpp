@@ -32,7 +32,7 @@ struct component_plan {
     std::optional<std::int64_t> records = {};
     std::vector<std::string> changes = {};  // "rate: 1 -> 2"
     std::vector<effect> effects = {};
-    std::vector<pipeline::former_topic> former_topics = {};  // to check the masks of their readers
+    pipeline::former_output former = {};  // to check the masks of its readers
 
     // A refusal or a load also changes the outcome.
     void add(effect found);

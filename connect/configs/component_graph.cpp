@@ -324,8 +324,8 @@ pipeline::topic_shape component_graph::shape_of(const std::string& topic) const 
     return pipeline::shape_of(all(), topic);
 }
 
-std::string component_graph::check_reader_masks(
-    const pipeline::component& writer, std::span<const pipeline::former_topic> former) const {
+std::string component_graph::check_reader_masks(const pipeline::component& writer,
+                                                const pipeline::former_output& former) const {
     const std::lock_guard lock(mutex_);
     return pipeline::check_reader_masks(all(), writer, former);
 }

@@ -52,7 +52,7 @@ class component_graph {
     bool feeds_a_table(const std::string& transform) const;
     pipeline::topic_shape shape_of(const std::string& topic) const;
     std::string check_reader_masks(const pipeline::component& writer,
-                                   std::span<const pipeline::former_topic> former) const;
+                                   const pipeline::former_output& former) const;
     // A line for each consumer group, slot or file that a connector created by REST shares with
     // another component. Takes linear time.
     std::vector<std::string> shared_resources() const;

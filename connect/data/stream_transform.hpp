@@ -81,6 +81,8 @@ struct stream_route {
     // Why the statement cannot run on records without column types; empty reason: it can.
     stream_problem needs_types = {};
     bool is_log = false;  // the SQL reads the changes of `from` as a stream
+    // Pairs of an input column and an output that shows its value under another name.
+    std::vector<std::pair<std::string, std::string>> aliases = {};
 };
 
 class stateful_transform;

@@ -132,8 +132,8 @@ void add_reader_effects(const std::vector<local_ptr>& before, pipeline::componen
     }
     for (const auto* each : now) {
         auto* plan = by_name[each->name];
-        if (plan == nullptr || plan->former_topics.empty()) continue;
-        auto why = pipeline::check_reader_masks(now, *each, plan->former_topics);
+        if (plan == nullptr || plan->outcome == action::kept) continue;
+        auto why = pipeline::check_reader_masks(now, *each, plan->former);
         if (why.empty() || plan->outcome == action::refused) continue;
         plan->effects.clear();
         plan->add({effect_kind::refusal, std::move(why)});

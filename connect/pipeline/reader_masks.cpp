@@ -139,22 +139,8 @@ std::string check_sink(const component& sink, const former_topic& former, const 
     return {};
 }
 
-}  // namespace
-
-std::vector<former_topic> named_outputs(const component& writer) {
-    std::vector<former_topic> out;
-    const auto add = [&](const std::string& name) {
-        const auto routed = routed_name(writer.smt, name);
-        if (is_topic_name(name) && routed) out.push_back({name, *routed});
-    };
-    if (writer.kind == component_kind::source && writer.type != "postgres") add(writer.topic);
-    for (const auto& each : writer.routes)
-        add(each.to);
-    return out;
-}
-
-std::string check_reader_masks(const component_list& all, const component& writer,
-                               std::span<const former_topic> former) {
+std::string check_topics(const component_list& all, const component& writer,
+                         std::span<const former_topic> former) {
     component_list sinks;
     std::ranges::copy_if(all, std::back_inserter(sinks),
                          [](const component* each) { return has_topic_masks(*each); });
@@ -169,6 +155,81 @@ std::string check_reader_masks(const component_list& all, const component& write
             for (const auto* sink : sinks) {
                 if (auto why = check_sink(*sink, topic, now); !why.empty()) return why;
             }
+        }
+    }
+    return {};
+}
+
+std::string alias_text(const std::pair<std::string, std::string>& alias) {
+    return alias.first + " AS " + alias.second;
+}
+
+// The topics that get the field `name` of `topic`, also through further SQL.
+std::vector<std::string> topics_with(const component_list& all, const std::string& topic,
+                                     const std::string& name) {
+    std::vector<std::string> out = {topic};
+    for (std::size_t index = 0; index < out.size(); ++index) {
+        for (const auto* each : all) {
+            if (!selects_all(*each) && !each->stream.sql.contains(name)) continue;
+            for (const auto& route : each->routes) {
+                const bool is_unlisted =
+                    !route.to.empty() && std::ranges::count(out, route.to) == 0;
+                if (is_unlisted && base::glob_matches(route.from, out[index]))
+                    out.push_back(route.to);
+            }
+        }
+    }
+    return out;
+}
+
+std::string check_alias(const component_list& all, const std::string& output,
+                        const std::pair<std::string, std::string>& alias) {
+    const auto& [column, name] = alias;
+    for (const auto& topic : topics_with(all, output, name)) {
+        for (const auto* sink : all) {
+            if (sink->kind != component_kind::sink || !reads_topic(*sink, topic)) continue;
+            const auto hidden = hidden_inputs(*sink, topic);
+            if (std::ranges::count(hidden, column) == 0 || std::ranges::count(hidden, name) > 0)
+                continue;
+            return fmt::format(
+                "sink.{} hides \"{}\" in {}, but would write its values as \"{}\"; hide that name "
+                "too, or list the fields that the sink may write, and then restart this component",
+                sink->name, column, topic, name);
+        }
+    }
+    return {};
+}
+
+}  // namespace
+
+std::vector<std::string> list_aliases(const component& writer) {
+    std::set<std::string> out;
+    for (const auto& route : writer.routes)
+        std::ranges::transform(route.aliases, std::inserter(out, out.end()), alias_text);
+    return {out.begin(), out.end()};
+}
+
+std::vector<former_topic> named_outputs(const component& writer) {
+    std::vector<former_topic> out;
+    const auto add = [&](const std::string& name) {
+        const auto routed = routed_name(writer.smt, name);
+        if (is_topic_name(name) && routed) out.push_back({name, *routed});
+    };
+    if (writer.kind == component_kind::source && writer.type != "postgres") add(writer.topic);
+    for (const auto& each : writer.routes)
+        add(each.to);
+    return out;
+}
+
+std::string check_reader_masks(const component_list& all, const component& writer,
+                               const former_output& former) {
+    if (auto why = check_topics(all, writer, former.topics); !why.empty() || !former.aliases)
+        return why;
+    for (const auto& route : writer.routes) {
+        for (const auto& each : route.aliases) {
+            if (route.to.empty() || std::ranges::count(*former.aliases, alias_text(each)) > 0)
+                continue;
+            if (auto why = check_alias(all, route.to, each); !why.empty()) return why;
         }
     }
     return {};

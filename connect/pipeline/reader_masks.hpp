@@ -1,5 +1,5 @@
-// reader_masks: finds a sink whose mask or filter names a topic, and would miss the same data in
-// the topic that an edit of its writer has chosen. Pure.
+// reader_masks: finds a sink whose mask would miss its data after an edit of the writer, because
+// the data gets another topic or another name. Pure.
 #pragma once
 
 #include "connect/pipeline/stale_readers.hpp"
@@ -9,8 +9,11 @@ namespace weir::connect::pipeline {
 // The topics that its definition names, unless it is a Postgres source.
 std::vector<former_topic> named_outputs(const component& writer);
 
+// "COLUMN AS NAME" for each column whose value its SQL returns under another name.
+std::vector<std::string> list_aliases(const component& writer);
+
 // Why `writer` may not run; empty if it may.
 std::string check_reader_masks(const component_list& all, const component& writer,
-                               std::span<const former_topic> former);
+                               const former_output& former);
 
 }  // namespace weir::connect::pipeline

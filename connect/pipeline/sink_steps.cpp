@@ -42,6 +42,12 @@ sink_filters filters_of(const component& sink, std::string_view topic) {
     return out;
 }
 
+bool has_field_masks(const component& sink) {
+    return sink.kind == component_kind::sink && (std::ranges::any_of(sink.smt, hides_values) ||
+                                                 !list_of(sink, "field.exclude.list").empty() ||
+                                                 !list_of(sink, "field.include.list").empty());
+}
+
 std::vector<std::string> excluded_fields_in(const component& sink, const std::string& topic) {
     std::vector<std::string> out;
     const auto routed = routed_name(sink.smt, topic);

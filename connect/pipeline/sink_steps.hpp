@@ -16,6 +16,8 @@ struct sink_filters {
 // Steps whose predicate excludes `topic` do not count. Without a topic, all count.
 sink_filters filters_of(const component& sink, std::string_view topic = {});
 
+// Whether it is a sink that masks or leaves out fields.
+bool has_field_masks(const component& sink);
 // The items of field.exclude.list that may apply to this input.
 std::vector<std::string> excluded_fields_in(const component& sink, const std::string& topic);
 // The fields of the topic's rows that the sink hides. Empty if the sink writes only listed fields,

@@ -117,12 +117,6 @@ bool selects_value(const std::string& sql) {
     return alias->matches_whole(sql);
 }
 
-bool selects_all(const std::string& sql) {
-    static const auto star =
-        base::regex::compile(R"((?s).*(select|all|[,.])\s*\*.*)", {.ignores_case = true});
-    return star->matches_whole(sql);
-}
-
 // Null if none or several may write the topic.
 const component* only_writer(const component_list& all, const std::string& topic) {
     for (const bool counts_any : {false, true}) {
@@ -143,6 +137,12 @@ bool reads(const component& reader, const std::string& input, const std::string&
            (reader.from_regex.empty() || reader.from_matcher.matches_whole(topic));
 }
 
+bool selects_all(const component& transform) {
+    static const auto star =
+        base::regex::compile(R"((?s).*(select|all|[,.])\s*\*.*)", {.ignores_case = true});
+    return star->matches_whole(transform.stream.sql);
+}
+
 topic_shape shape_of(const component_list& all, const std::string& topic) {
     using enum topic_shape;
     auto input = topic;
@@ -156,7 +156,7 @@ topic_shape shape_of(const component_list& all, const std::string& topic) {
         const auto& routes = writer->routes;
         if (std::ranges::count(routes, input, &data::stream_route::to) != 1) return unknown;
         // With SELECT *, the results have the fields of the input.
-        if (!selects_all(writer->stream.sql)) return one_table;
+        if (!selects_all(*writer)) return one_table;
         input = std::ranges::find(routes, input, &data::stream_route::to)->from;
     }
     return unknown;

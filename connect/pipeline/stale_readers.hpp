@@ -18,6 +18,8 @@ bool may_write(const component& writer, const std::string& topic);
 // Whether this item of its `from` gives it the topic, which may be a pattern.
 bool reads(const component& reader, const std::string& input, const std::string& topic);
 
+// Whether its SQL may have a `*` in a select list.
+bool selects_all(const component& transform);
 topic_shape shape_of(const component_list& all, const std::string& topic);
 topic_users users_of(const component_list& all, const component& source, const std::string& topic);
 

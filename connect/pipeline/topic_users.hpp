@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -18,6 +19,13 @@ struct former_topic {
     std::string name;    // before the writer's `smt`
     std::string topic;   // after it
     bool is_own = true;  // false: that of another source, which this one may replace
+};
+
+// What the previous definition of a writer has written.
+struct former_output {
+    std::vector<former_topic> topics = {};
+    // See list_aliases(). Nothing if they are not known.
+    std::optional<std::vector<std::string>> aliases = {};
 };
 
 struct topic_users {

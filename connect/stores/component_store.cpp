@@ -80,6 +80,7 @@ std::optional<seen_component> component_of(const json& from) {
     out.offsets_group = from["offsets_group"].string();
     out.was = from["was"].string();
     if (from["masks"].is_array()) out.masks = texts_of(from["masks"]);
+    if (from["aliases"].is_array()) out.aliases = texts_of(from["aliases"]);
     out.outputs = texts_of(from["outputs"]);
     out.type = from["type"].string();
     out.data_dir = from["data_dir"].string();
@@ -108,6 +109,7 @@ std::string line_of(const std::string& key, const seen_component& of) {
     if (!of.offsets_group.empty()) entry.set("offsets_group", of.offsets_group);
     if (!of.was.empty()) entry.set("was", of.was);
     if (of.masks) entry.set("masks", json::array_of(*of.masks));
+    if (of.aliases) entry.set("aliases", json::array_of(*of.aliases));
     if (!of.outputs.empty()) entry.set("outputs", json::array_of(of.outputs));
     return json(key).dump() + ": " + entry.dump();
 }

@@ -90,7 +90,7 @@ write_result captured_topics::check_reader_masks() const {
     const auto ledgers =
         is_first_run_ ? read_ledgers() : std::map{std::pair{source.state_name(), ledger_}};
     if (!ledgers) return std::unexpected(ledgers.error());
-    auto why = check(source, former_topics_of(source.state_name(), *ledgers));
+    auto why = check(source, {.topics = former_topics_of(source.state_name(), *ledgers)});
     if (!why.empty()) return std::unexpected(cannot_heal(std::move(why)));
     return {};
 }

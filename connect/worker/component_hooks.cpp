@@ -74,12 +74,13 @@ std::vector<std::string> outputs_of(const pipeline::component& writer) {
 
 std::string check_reader_masks(const task_setup& setup, const stores::seen_component& before) {
     const auto& check = setup.options->check_reader_masks;
-    if (!check || before.outputs == outputs_of(*setup.component)) return {};
-    std::vector<pipeline::former_topic> former;
-    former.reserve(before.outputs.size());
+    const auto& now = *setup.component;
+    const bool has_other_aliases = before.aliases && *before.aliases != pipeline::list_aliases(now);
+    if (!check || (before.outputs == outputs_of(now) && !has_other_aliases)) return {};
+    pipeline::former_output former{.aliases = before.aliases};
     for (const auto& each : before.outputs)
-        former.push_back({each, each});
-    return check(*setup.component, former);
+        former.topics.push_back({each, each});
+    return check(now, former);
 }
 
 }  // namespace
@@ -120,6 +121,7 @@ call_end component_hooks::switch_state(const task_setup& setup, const std::strin
     auto now = stores::seen_of(*setup.component);
     (setup.component->is_stateful ? now.group : now.offsets_group) = group_of(setup);
     now.outputs = outputs_of(*setup.component);
+    now.aliases = pipeline::list_aliases(*setup.component);
     const auto before = store_.find(key);
     if (before == now) return {};
     if (before && before->group != now.group && is_state_unused(before->group))

@@ -306,8 +306,13 @@ read_result former_rows::find_view_rows() {
 
 read_result former_rows::compare_rows(const offset_list& offsets) {
     const bool is_edited = history_ == core::sql_history::edited;
+    const auto& own = *setup_.component;
+    // A new transform that starts at the end never writes what the output lacks now.
+    const bool skips_input = !is_edited && !own.from_beginning;
+    if (skips_input && (!offsets.empty() || own.tasks > 1)) return {};
+    only_surplus_counts_ |= skips_input && core::may_be_volatile(own.stream.sql);
     if (!is_edited) {
-        if (!setup_.component->from_beginning || !shared_outputs_of(setup_).empty()) return {};
+        if (!shared_outputs_of(setup_).empty()) return {};
         const auto has_output = any_may_exist(setup_, own_outputs(setup_));
         if (!has_output) return std::unexpected(has_output.error());
         if (!*has_output) return {};
@@ -321,7 +326,7 @@ read_result former_rows::compare_rows(const offset_list& offsets) {
         awaits_input_ = replay.lacks_input().value_or(false);
         return {};
     }
-    if (done) done = replay.compare(consumed);
+    if (done) done = replay.compare(skips_input ? std::nullopt : std::optional(consumed));
     if (done) {
         if (only_surplus_counts_ && replay.differences().surplus == 0) return {};
         const auto found = finding(setup_, replay);

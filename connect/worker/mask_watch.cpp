@@ -7,7 +7,6 @@
 #include "base/crc32c.hpp"
 #include "connect/data/column_types.hpp"
 #include "connect/pipeline/sink_steps.hpp"
-#include "connect/pipeline/step_facts.hpp"
 #include "connect/worker/core/commit_mark.hpp"
 #include "connect/worker/group_offsets.hpp"
 #include "connect/worker/topic_watch.hpp"
@@ -62,10 +61,7 @@ std::string describe(const kafka::message& at, const core::field_history::rename
 }  // namespace
 
 mask_watch::mask_watch(const task_setup& setup)
-    : setup_(setup),
-      has_masks_(std::ranges::any_of(setup.component->smt, pipeline::hides_values) ||
-                 !pipeline::list_of(*setup.component, "field.exclude.list").empty() ||
-                 !pipeline::list_of(*setup.component, "field.include.list").empty()) {
+    : setup_(setup), has_masks_(pipeline::has_field_masks(*setup.component)) {
     setup.history->topic_fields.clear();
 }
 

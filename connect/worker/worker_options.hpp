@@ -69,10 +69,9 @@ struct worker_options {
     std::function<pipeline::topic_users(const std::string& source, const std::string& topic)>
         users_of;
     std::function<pipeline::topic_shape(const std::string& topic)> shape_of;
-    // Why a writer may not leave these topics for its present ones; empty if it may. Does not
-    // wait; may be empty.
+    // See pipeline::check_reader_masks(). Does not wait; may be empty.
     std::function<std::string(const pipeline::component& writer,
-                              const std::vector<pipeline::former_topic>& former)>
+                              const pipeline::former_output& former)>
         check_reader_masks;
     // Called when worker::take_changes() has news, from a thread of the worker that holds no lock.
     // It must not block; may be empty.

@@ -83,6 +83,33 @@ def new_sink_of_a_dropped_table_has_no_problem(sync):
 
 
 @full_scenario
+def outdated_clone_is_a_problem(sync):
+    start(sync, views(sync) + report(sync, "va"))
+    has_factor(sync, 1)
+    sync.target("create table clone(like report including all); insert into clone values (9, 9)")
+    sync.reload(views(sync) + sync.sink("copy", {"from": ["va"], "table": "clone"}))
+    sync.run_remedy(sync.problem("had other rows than public.report.*weir reset copy"))
+    reset(sync, "copy")
+    sync.expect("select id from clone", 1, 2, 3)
+    sync.until(lambda: not sync.weir.trace("copy"), "no problem")
+
+
+@full_scenario
+def successor_that_starts_at_the_end_reports_what_it_skips(sync):
+    start(sync, capture(sync) + transform("a", "id, n", to="out") + report(sync, "out"))
+    has_factor(sync, 1)
+    sync.reload(capture(sync) + report(sync, "out"))
+    sync.source("update items set n = n * 2")
+    sync.records(TOPIC, 6)
+    successor = capture(sync) + report(sync, "out") + transform("b", "id, n", to="out")
+    sync.reload(successor + 'start = "end"\n')
+    problem(sync, "b", '3 with other values.*set start = "beginning".*weir reset b')
+    sync.reload(successor)
+    reset(sync, "b")
+    has_factor(sync, 2)
+
+
+@full_scenario
 def stateless_sql_returns_to_a_topic(sync):
     def text(which):
         columns = "id, n" if which == "a" else "id, n * 2 as n"

@@ -57,14 +57,35 @@ def stop_until_the_new_name_is_hidden(sync, writers, topic):
     arrives(sync, 4)
 
 
+def with_sql(sync, columns, topic="out"):
+    sql = f'select id, {columns} from "{TOPIC}"'
+    return capture(sync) + component("transform", "t", {"sql": sql, "to": topic}, None)
+
+
 @full_scenario
-def alias_in_sql_stops_the_sinks(sync):
-    def writers(columns):
-        sql = f'select id, {columns} from "{TOPIC}"'
-        return capture(sync) + component("transform", "t", {"sql": sql, "to": "out"}, None)
-    start(sync, writers("name, email") + sinks(sync, "out", mask()))
-    sync.reload(writers("lower(email) as contact") + sinks(sync, "out", mask()))
-    stop_until_the_new_name_is_hidden(sync, writers("lower(email) as contact"), "out")
+def computed_column_in_place_of_a_hidden_one_stops_the_sinks(sync):
+    start(sync, with_sql(sync, "name, email") + sinks(sync, "out", mask()))
+    edited = with_sql(sync, "substr(email, 1, 9) as contact")
+    sync.reload(edited + sinks(sync, "out", mask()))
+    stop_until_the_new_name_is_hidden(sync, edited, "out")
+
+
+@full_scenario
+def alias_is_refused_also_after_a_drop_and_in_another_topic(sync):
+    start(sync, with_sql(sync, "name, email") + sinks(sync, "out", mask()))
+    sync.reload(with_sql(sync, "name") + sinks(sync, "out", mask()))
+    sync.source("insert into users values (4, 'n', 'secret4')")
+    arrives(sync, 4)
+    for topic in ("out", "next"):
+        edited = with_sql(sync, "lower(email) as contact", topic)
+        if topic == "out":
+            assert "refusal: sink." in effects(sync, edited + sinks(sync, topic, mask()))["t"]
+        sync.reload(edited + sinks(sync, topic, mask()))
+        problem(sync, "t", f'hides "email" in {topic}, but would write its values as "contact"')
+    sync.source("insert into users values (5, 'n', 'secret5')")
+    sync.reload(edited + sinks(sync, "next", mask("email,contact")))
+    sync.weir.ask("POST", "/connectors/t/restart?includeTasks=true")
+    arrives(sync, 5)
 
 
 @full_scenario
@@ -110,6 +131,7 @@ def typo_in_a_column_rule_is_refused(sync):
     sync.reload(text("emial"))
     problem(sync, "shop", "reveal a hidden column of public.users")
     sync.source("insert into users values (4, 'n', 'secret4')")
+    assert "clear values" not in effects(sync, text("email"))["shop"]
     sync.reload(text("email"))
     sync.expect("select email from users", *["****"] * 4)
 
@@ -164,9 +186,7 @@ def renamed_source_waits_for_the_mask(sync):
 @full_scenario
 def new_output_of_sql_is_refused(sync):
     def text(topic):
-        options = {"sql": f'select id, email from "{TOPIC}"', "to": topic}
-        return (capture(sync) + component("transform", "t", options, None) +
-                sinks(sync, "out*", mask(topic="out")))
+        return with_sql(sync, "email", topic) + sinks(sync, "out*", mask(topic="out"))
     start(sync, text("out"))
     assert "refusal: sink." in effects(sync, text("out2"))["t"]
     sync.reload(text("out2"))

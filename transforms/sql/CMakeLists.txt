@@ -20,5 +20,5 @@ weir_library(weir_sql
   binder.cpp call_binding.cpp coercion.cpp function_table.cpp parser.cpp resolution.cpp
   syntax.cpp tree_reader.cpp condition_binding.cpp expression.cpp from_scope.cpp named_arguments.cpp
   parse_tree.cpp result_binding.cpp select_binding.cpp select_reader.cpp set_function.cpp
-  stack_room.cpp tokens.cpp call_reader.cpp group_binder.cpp tree_text.cpp
+  stack_room.cpp tokens.cpp call_reader.cpp group_binder.cpp tree_text.cpp aliases.cpp
   LINK weir_base weir_column_types weir_converters ${PG_QUERY_LIBRARY} weir_regex OpenSSL::Crypto)

@@ -9,6 +9,7 @@
 #include "base/text/glob.hpp"
 #include "connect/data/reload_headers.hpp"
 #include "connect/data/row_retractor.hpp"
+#include "transforms/sql/aliases.hpp"
 #include "transforms/sql/parser.hpp"
 #include "transforms/streams/avro_output.hpp"
 #include "transforms/streams/statement_plan.hpp"
@@ -92,7 +93,8 @@ class sql_transform final : public data::stream_transform, public data::row_retr
         }
         data::stream_route route{.from = sql::topic_of(syntax)->name,
                                  .to = is_routed ? "" : syntax.into,
-                                 .at = sql::topic_of(syntax)->at};
+                                 .at = sql::topic_of(syntax)->at,
+                                 .aliases = sql::aliases_of(syntax)};
         if (const auto misfit = plan ? (*plan)->avro_misfit() : plan.error())
             route.needs_types = {misfit->at, misfit->text};
         statements_.push_back({std::move(syntax), std::move(route), std::move(plan)});

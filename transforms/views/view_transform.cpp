@@ -4,6 +4,7 @@
 #include <set>
 
 #include "base/text/glob.hpp"
+#include "transforms/sql/aliases.hpp"
 #include "transforms/sql/parser.hpp"
 #include "transforms/streams/sql_transform.hpp"
 #include "transforms/views/plan/planner.hpp"
@@ -209,8 +210,10 @@ data::made_stream make_view(view_definition definition) {
         if (const auto valid = check_statement(each, traits, definition.options); !valid)
             problems.push_back({valid.error().at, valid.error().text});
         definition.statements_text += sql::tree_text(each);
+        const auto aliases = sql::aliases_of(each);
         for (const auto* topic : traits.topics) {
-            routes.push_back({.from = topic->name, .to = each.into, .at = topic->at});
+            routes.push_back(
+                {.from = topic->name, .to = each.into, .at = topic->at, .aliases = aliases});
             add_name(definition.topics, topic->name);
         }
     }

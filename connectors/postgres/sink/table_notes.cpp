@@ -6,6 +6,7 @@
 #include "base/time/clock.hpp"
 #include "connect/data/reload_headers.hpp"
 #include "connectors/postgres/sink/outline.hpp"
+#include "connectors/postgres/sink/table_contents.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -219,21 +220,6 @@ void table_notes::begin_topic(const std::string& topic, std::int64_t first_offse
     }
 }
 
-database_result<bool> table_notes::has_rows(const target_name& table, const std::string& prelude) {
-    auto& session = database_.session();
-    // An error would end the transaction.
-    const auto readable = session.query_prepared(
-        "SELECT has_table_privilege(c.oid, 'SELECT') AND has_schema_privilege(n.oid, 'USAGE') AND "
-        "NOT row_security_active(c.oid) AND relkind IN ('r', 'p') AS may FROM pg_class c JOIN "
-        "pg_namespace n ON n.oid = relnamespace WHERE nspname = $1 AND relname = $2",
-        {table.schema, table.table});
-    if (!readable) return std::unexpected(readable.error());
-    if (readable->empty() || !readable->front().is_true("may")) return !readable->empty();
-    const auto rows = session.query(prelude + "SELECT FROM " + table.quoted() + " LIMIT 1");
-    if (!rows) return std::unexpected(rows.error());
-    return !rows->empty();
-}
-
 database_result<noted_table*> table_notes::find(const stored_table& feed) {
     const auto name = key_of(feed);
     const auto [place, is_added] = tables_.try_emplace(name);
@@ -245,7 +231,7 @@ database_result<noted_table*> table_notes::find(const stored_table& feed) {
         if (auto done = note_return(table); !done) return std::unexpected(done.error());
     }
     if (!lacks_note && table.stored.target == feed.target && !is_late) return &table;
-    const auto filled = has_rows(feed.target);
+    const auto filled = has_rows(database_.session(), feed.target);
     if (!filled) return std::unexpected(filled.error());
     if (!is_added && table.is_copy && table.stored.target != feed.target) {
         if (auto done = move_to(table, feed.target); !done) return std::unexpected(done.error());
@@ -291,10 +277,25 @@ database_result<void> table_notes::move_to(noted_table& table, const target_name
     if (stays->empty() && !note.left_tables.contains(target.text())) return {};
     if (!stays->empty())
         note.left_tables[table.stored.target.text()] =
-            note.has_missed_changes || !note.flaw.empty();
+            note.has_missed_changes || !note.flaw.empty() || !note.difference.empty();
+    note.difference.clear();
     const auto known = note.left_tables.extract(target.text());
     note.has_missed_changes = known && known.mapped();
     if (known) mend(table);
+    if (known || note.is_reset) return {};
+    // An empty table gets another problem.
+    const auto filled = has_rows(database_.session(), target);
+    if (!filled) return std::unexpected(filled.error());
+    if (!*filled) return {};
+    const auto is_clone = have_same_rows(database_.session(), {table.stored.target, target});
+    if (!is_clone) return std::unexpected(is_clone.error());
+    if (!*is_clone) {
+        note_difference(
+            table,
+            "table " + target.text() + " had other rows than " + table.stored.target.text() +
+                " when `table` was changed; copy them if you need them, and run: DELETE FROM " +
+                target.quoted() + "; then ");
+    }
     return {};
 }
 
@@ -330,7 +331,7 @@ database_result<void> table_notes::note_return(noted_table& table) {
                other.stored.target == table.stored.target;
     });
     if (!table.is_copy || !is_overwritten) return {};
-    const auto filled = has_rows(table.stored.target);
+    const auto filled = has_rows(database_.session(), table.stored.target);
     if (!filled) return std::unexpected(filled.error());
     if (*filled) return watch_former_rows(table);
     note_emptied(table);
@@ -476,7 +477,8 @@ void table_notes::note_types(noted_table& table) {
                             " has both change events and plain rows, so its rows are divided "
                             "between the tables " +
                             other.target.text() + " and " + feed.target.text() +
-                            "; delete the topic and reset its writer, then ");
+                            "; undo the edit of this sink, or else delete the topic and reset its "
+                            "writer; then ");
     }
 }
 
@@ -530,7 +532,7 @@ void table_notes::mend(noted_table& table) {
 
 database_result<void> table_notes::check(noted_table& table) {
     if (!table.is_copy || !table.note.has_rows) return {};
-    const auto filled = has_rows(table.stored.target);
+    const auto filled = has_rows(database_.session(), table.stored.target);
     if (!filled) return std::unexpected(filled.error());
     if (!*filled) note_emptied(table);
     return {};
@@ -548,7 +550,8 @@ database_result<void> table_notes::check_some() {
         if (!table.is_copy || !table.note.has_rows) continue;
         check_writers(table);
         // A locked table must not hold up the others. It is checked the next time.
-        const auto filled = has_rows(table.stored.target, "SET LOCAL lock_timeout = '10ms'; ");
+        const auto filled =
+            has_rows(database_.session(), table.stored.target, "SET LOCAL lock_timeout = '10ms'; ");
         if (!filled.value_or(true)) note_emptied(table);
         table.has_new_flaw = false;  // set_flaw() knew the loads of the last cut
     }
@@ -560,7 +563,7 @@ database_result<void> table_notes::check_some() {
 
 database_result<void> table_notes::update(noted_table& table, bool has_deleted) {
     if (!table.is_copy || (table.note.has_rows && !has_deleted)) return {};
-    const auto filled = has_rows(table.stored.target);
+    const auto filled = has_rows(database_.session(), table.stored.target);
     if (!filled) return std::unexpected(filled.error());
     if (std::exchange(table.note.has_rows, *filled) != *filled)
         changed_.insert(key_of(table.stored));

@@ -130,7 +130,6 @@ class table_notes {
   private:
     using key = std::tuple<std::string, std::string, std::string>;
 
-    database_result<bool> has_rows(const target_name& table, const std::string& prelude = {});
     database_result<void> move_to(noted_table& table, const target_name& target);
     void outdate_left_tables(noted_table& table);
     database_result<void> watch_former_rows(noted_table& table);

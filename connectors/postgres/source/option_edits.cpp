@@ -285,6 +285,11 @@ std::string find_lifted_step(const source_settings& settings, std::span<const mo
     return {};
 }
 
+bool hides_column(const table_form& form, std::uint32_t number) {
+    return std::ranges::any_of(form.hidden,
+                               [&](auto each) { return (each & column_bits) == number; });
+}
+
 std::string find_lifted_rule(const stored_position& stored, const record_forms& now,
                              std::span<const finding> findings) {
     const auto unused = std::ranges::find(findings, run_effect::hold_first, &finding::in_run);
@@ -293,10 +298,7 @@ std::string find_lifted_rule(const stored_position& stored, const record_forms& 
         const auto was = stored.earlier.forms.find(name);
         if (was == stored.earlier.forms.end() || was->second.options == form.options) continue;
         const auto is_uncovered = [&](std::uint32_t item) {
-            const auto column = item & column_bits;
-            return (item & step_bit) == 0 && std::ranges::none_of(form.hidden, [&](auto each) {
-                       return (each & column_bits) == column;
-                   });
+            return (item & step_bit) == 0 && !hides_column(form, item & column_bits);
         };
         if (std::ranges::any_of(was->second.hidden, is_uncovered))
             return "the edit would reveal a hidden column of " + name + ", and " + unused->text();

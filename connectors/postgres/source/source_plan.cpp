@@ -315,7 +315,12 @@ class source_forecast {
         const auto former = events_of(*before_, opened_);
         for (const auto* table : tables_) {
             std::vector<std::string> names;
+            const auto written = stored_.earlier.forms.find(table->name());
             for (const auto& each : table->of.columns) {
+                // The previous definition may have been refused.
+                if (written != stored_.earlier.forms.end() &&
+                    hides_column(written->second, static_cast<std::uint32_t>(each.number)))
+                    continue;
                 if (hides(settings_.events.columns, table->of, each) &&
                     !hides(former.columns, table->of, each))
                     names.push_back(each.name);

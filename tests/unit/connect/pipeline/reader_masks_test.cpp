@@ -29,7 +29,7 @@ component masking(const std::string& regex, const std::string& from = "*") {
 
 std::string check(const component& writer, const std::string& former, const component& sink) {
     const former_topic topic{former, former};
-    return check_reader_masks({&writer, &sink}, writer, {&topic, 1});
+    return check_reader_masks({&writer, &sink}, writer, {.topics = {topic}});
 }
 
 TEST(check_reader_masks, names_the_new_topic_and_accepts_a_mask_of_it) {
@@ -84,8 +84,8 @@ TEST(check_reader_masks, accepts_a_new_source_beside_the_masked_one) {
     const auto second = capture("us.{schema}.{table}", "us");
     const auto sink = masking("eu.public.users");
     const former_topic topic{"eu.public.users", "eu.public.users", false};
-    EXPECT_EQ(check_reader_masks({&first, &second, &sink}, second, {&topic, 1}), "");
-    EXPECT_NE(check_reader_masks({&second, &sink}, second, {&topic, 1}), "");
+    EXPECT_EQ(check_reader_masks({&first, &second, &sink}, second, {.topics = {topic}}), "");
+    EXPECT_NE(check_reader_masks({&second, &sink}, second, {.topics = {topic}}), "");
 }
 
 TEST(check_reader_masks, refuses_another_output_of_a_transform) {
@@ -93,6 +93,25 @@ TEST(check_reader_masks, refuses_another_output_of_a_transform) {
     EXPECT_NE(check(sql, "out", masking("out", "out*")), "");
     sql.routes.push_back({.from = "other", .to = "out"});
     EXPECT_EQ(check(sql, "out", masking("out", "out*")), "");
+}
+
+TEST(check_reader_masks, refuses_only_a_new_alias_of_a_hidden_column) {
+    const component sql = {.kind = component_kind::transform,
+                           .routes = {{.from = "in", .to = "a", .aliases = {{"email", "mail"}}}}};
+    component next = {.kind = component_kind::transform, .routes = {{.from = "a", .to = "b"}}};
+    auto sink = masking("b", "b");
+    const former_output without = {.aliases = std::vector<std::string>()};
+    const auto check_after = [&](const former_output& former) {
+        return check_reader_masks({&sql, &next, &sink}, sql, former);
+    };
+    next.stream.sql = "SELECT id FROM a";
+    EXPECT_EQ(check_after(without), "");
+    next.stream.sql = "SELECT * FROM a";
+    EXPECT_THAT(check_after(without), HasSubstr("as \"mail\""));
+    EXPECT_EQ(check_after({.aliases = list_aliases(sql)}), "");
+    EXPECT_EQ(check_after({}), "");
+    sink.smt[0].options = {{"fields", "email,mail"}};
+    EXPECT_EQ(check_after(without), "");
 }
 
 TEST(hidden_inputs, follow_predicates_renames_and_lists_of_kept_fields) {

@@ -1,0 +1,34 @@
+// Goal: a column counts as an alias only if the result shows its whole value under another name.
+// Method: statements, and their pairs as text.
+#include "transforms/sql/aliases.hpp"
+
+#include <gtest/gtest.h>
+
+#include "transforms/sql/parser.hpp"
+
+namespace weir::transforms::sql {
+namespace {
+
+std::string aliases(const std::string& sql) {
+    const auto statements = parse(sql);
+    std::string out;
+    for (const auto& [column, name] : aliases_of(statements.value().front()))
+        out.append(column).append(">").append(name).append(" ");
+    return out;
+}
+
+TEST(aliases_of, follow_expressions_that_show_the_value) {
+    EXPECT_EQ(aliases("SELECT a, t.b AS x, lower(trim(c))::text || '!' AS y FROM t"), "b>x c>y ");
+    EXPECT_EQ(aliases("SELECT CASE WHEN a THEN b ELSE c END AS x FROM t"), "b>x c>x ");
+    EXPECT_EQ(aliases("SELECT CASE a WHEN b THEN c END AS x FROM t"), "c>x ");
+    EXPECT_EQ(aliases("SELECT md5(a) AS x, count(b) AS y, lower(c) AS c FROM t"), "");
+}
+
+TEST(aliases_of, follow_inner_selects_to_the_outputs) {
+    EXPECT_EQ(aliases("WITH q AS (SELECT a AS b FROM t) SELECT b AS c FROM q"), "a>c b>c ");
+    EXPECT_EQ(aliases("SELECT * FROM (SELECT a AS b FROM t) q"), "a>b ");
+    EXPECT_EQ(aliases("SELECT id FROM (SELECT id, a AS b FROM t) q"), "");
+}
+
+}  // namespace
+}  // namespace weir::transforms::sql

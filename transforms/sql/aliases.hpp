@@ -1,0 +1,14 @@
+// aliases: the columns whose values a statement returns under another name. Pure.
+#pragma once
+
+#include <utility>
+
+#include "transforms/sql/syntax.hpp"
+
+namespace weir::transforms::sql {
+
+// Pairs of a column and an output that shows its whole value, also after a cast, lower() or ||.
+// Results such as those of md5(), count() or substr() do not count.
+std::vector<std::pair<std::string, std::string>> aliases_of(const select_statement& statement);
+
+}  // namespace weir::transforms::sql
