@@ -94,7 +94,8 @@ void name_derived_topics(const pipeline::component_list& all, const pipeline::co
     for (const auto* each : pipeline::transforms_after(all, source)) {
         names.push_back(each->name);
         for (const auto& route : each->routes) {
-            if (!route.to.empty()) topics.push_back(route.to);
+            if (!route.to.empty() && std::ranges::count(topics, route.to) == 0)
+                topics.push_back(route.to);
         }
         if (auto* plan = plans[each->name]) {
             plan->add({effect_kind::unknown,

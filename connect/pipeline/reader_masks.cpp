@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 #include <ranges>
 #include <set>
 
@@ -160,41 +161,74 @@ std::string check_topics(const component_list& all, const component& writer,
     return {};
 }
 
-std::string alias_text(const std::pair<std::string, std::string>& alias) {
-    return alias.first + " AS " + alias.second;
+using alias = std::pair<std::string, std::string>;
+
+std::string alias_text(const data::stream_route& route, const alias& of) {
+    return fmt::format("{}: {} AS {}", route.to, of.first, of.second);
 }
 
-// The topics that get the field `name` of `topic`, also through further SQL.
-std::vector<std::string> topics_with(const component_list& all, const std::string& topic,
-                                     const std::string& name) {
-    std::vector<std::string> out = {topic};
+struct topic_field {
+    std::string topic;
+    std::string name;
+
+    bool operator==(const topic_field&) const = default;
+};
+
+bool mentions(std::string_view sql, std::string_view name) {
+    const auto is_letter = [&](std::size_t at) {
+        return at < sql.size() &&
+               (std::isalnum(static_cast<unsigned char>(sql[at])) != 0 || sql[at] == '_');
+    };
+    for (auto at = sql.find(name); at != sql.npos; at = sql.find(name, at + 1)) {
+        if ((at == 0 || !is_letter(at - 1)) && !is_letter(at + name.size())) return true;
+    }
+    return false;
+}
+
+// `first`, and the fields that further SQL may fill from it.
+std::vector<topic_field> fields_after(const component_list& all, const topic_field& first) {
+    std::vector out = {first};
+    const auto add = [&](const topic_field& next) {
+        if (!next.topic.empty() && std::ranges::count(out, next) == 0) out.push_back(next);
+    };
     for (std::size_t index = 0; index < out.size(); ++index) {
+        const auto [topic, name] = out[index];
         for (const auto* each : all) {
-            if (!selects_all(*each) && !each->stream.sql.contains(name)) continue;
             for (const auto& route : each->routes) {
-                const bool is_unlisted =
-                    !route.to.empty() && std::ranges::count(out, route.to) == 0;
-                if (is_unlisted && base::glob_matches(route.from, out[index]))
-                    out.push_back(route.to);
+                if (!base::glob_matches(route.from, topic)) continue;
+                if (selects_all(*each) || mentions(each->stream.sql, name)) add({route.to, name});
+                for (const auto& [column, other_name] : route.aliases) {
+                    if (column == name || column == "*") add({route.to, other_name});
+                }
             }
         }
     }
     return out;
 }
 
-std::string check_alias(const component_list& all, const std::string& output,
-                        const std::pair<std::string, std::string>& alias) {
-    const auto& [column, name] = alias;
-    for (const auto& topic : topics_with(all, output, name)) {
-        for (const auto* sink : all) {
-            if (sink->kind != component_kind::sink || !reads_topic(*sink, topic)) continue;
-            const auto hidden = hidden_inputs(*sink, topic);
-            if (std::ranges::count(hidden, column) == 0 || std::ranges::count(hidden, name) > 0)
-                continue;
-            return fmt::format(
-                "sink.{} hides \"{}\" in {}, but would write its values as \"{}\"; hide that name "
-                "too, or list the fields that the sink may write, and then restart this component",
-                sink->name, column, topic, name);
+// `field` shows the values of `column`.
+std::string check_field(const component& sink, const topic_field& field,
+                        const std::string& column) {
+    if (sink.kind != component_kind::sink || !reads_topic(sink, field.topic)) return {};
+    const auto hidden = hidden_inputs(sink, field.topic);
+    const auto lost = column == "*" ? hidden.begin() : std::ranges::find(hidden, column);
+    // These outputs are no fields of the value, so its mask misses them.
+    const bool is_field =
+        field.name != "_key" && field.name != "_topic" && field.name != "_headers";
+    if (lost == hidden.end() || field.name == "_value" ||
+        (is_field && std::ranges::count(hidden, field.name) > 0))
+        return {};
+    return fmt::format("sink.{} hides \"{}\" in {}, but would write its values as \"{}\"; {}",
+                       sink.name, *lost, field.topic, field.name,
+                       is_field ? "hide that name too, or list the fields that the sink may write, "
+                                  "and then restart this component"
+                                : "use another column there, or remove the mask");
+}
+
+std::string check_alias(const component_list& all, const std::string& output, const alias& of) {
+    for (const auto& field : fields_after(all, {output, of.second})) {
+        for (const auto* each : all) {
+            if (auto why = check_field(*each, field, of.first); !why.empty()) return why;
         }
     }
     return {};
@@ -204,8 +238,10 @@ std::string check_alias(const component_list& all, const std::string& output,
 
 std::vector<std::string> list_aliases(const component& writer) {
     std::set<std::string> out;
-    for (const auto& route : writer.routes)
-        std::ranges::transform(route.aliases, std::inserter(out, out.end()), alias_text);
+    for (const auto& route : writer.routes) {
+        for (const auto& each : route.aliases)
+            out.insert(alias_text(route, each));
+    }
     return {out.begin(), out.end()};
 }
 
@@ -227,7 +263,8 @@ std::string check_reader_masks(const component_list& all, const component& write
         return why;
     for (const auto& route : writer.routes) {
         for (const auto& each : route.aliases) {
-            if (route.to.empty() || std::ranges::count(*former.aliases, alias_text(each)) > 0)
+            if (route.to.empty() ||
+                std::ranges::count(*former.aliases, alias_text(route, each)) > 0)
                 continue;
             if (auto why = check_alias(all, route.to, each); !why.empty()) return why;
         }

@@ -9,7 +9,7 @@ namespace weir::connect::pipeline {
 // The topics that its definition names, unless it is a Postgres source.
 std::vector<former_topic> named_outputs(const component& writer);
 
-// "COLUMN AS NAME" for each column whose value its SQL returns under another name.
+// "TOPIC: COLUMN AS NAME" for each column whose value its SQL returns under another name.
 std::vector<std::string> list_aliases(const component& writer);
 
 // Why `writer` may not run; empty if it may.

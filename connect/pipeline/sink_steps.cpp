@@ -30,11 +30,11 @@ sink_filters filters_of(const component& sink, std::string_view topic) {
     text += base::join(out.key_fields, ",");
     for (const auto& step : sink.smt) {
         if (excludes_topic(step, topic)) continue;
-        out.hides_values |= hides_values(step);
+        out.loses_values |= loses_values(step);
         if (leaves_out_deletes(step)) text += "|deletes";
         // Another topic in the predicate changes nothing for this one.
         const bool includes_predicate = topic.empty() || !tests_topic(step);
-        if (hides_values(step) || is_filter(step))
+        if (loses_values(step) || is_filter(step))
             text += "|" + step_text(step, includes_predicate);
         if (is_router(step)) topic = {};
     }

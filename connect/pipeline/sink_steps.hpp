@@ -9,7 +9,7 @@ struct sink_filters {
     // Of the options that leave out changes or values; 0 if there are none. Sinks store it, so it
     // must stay the same in all releases.
     std::uint32_t checksum = 0;
-    bool hides_values = false;
+    bool loses_values = false;
     // The fields in primary.key.fields. Rows with equal values in them overwrite each other.
     std::vector<std::string> key_fields = {};
 };

@@ -37,7 +37,7 @@ std::uint32_t table_in(const weir_value& source) {
     return out;
 }
 
-// Such a row may have only the key columns.
+// Such a row may have only the key columns, so it must not replace the known fields.
 bool is_rewritten_delete(const weir_value& row) {
     const auto* mark = data::find_field(row, "__deleted");
     return mark != nullptr && mark->kind == WEIR_STRING && data::text(*mark) == "true";
@@ -107,7 +107,7 @@ read_result mask_watch::check_row(const kafka::message& message, const record_de
     if (!is_event && !(is_typed && topic.shape == one_table)) return {};
     const auto& row = is_event ? *after : value;
     list_names(row, names_);
-    if (names_.empty() || is_rewritten_delete(row)) return {};
+    if (names_.empty()) return {};
     const auto omitted = omitted_columns(decoder.types_header(), row);
     names_.insert(names_.end(), omitted.begin(), omitted.end());
     const core::field_history::row next{names_, topic.shape == one_table ? 0 : table_in(*source)};
@@ -116,8 +116,9 @@ read_result mask_watch::check_row(const kafka::message& message, const record_de
         (setup_.component->tasks > 1 && topic.fields.has_other_fields(next))) {
         if (auto loaded = load(message, topic.fields); !loaded) return loaded;
     }
-    if (const auto renamed = topic.fields.add(next, topic.hidden))
-        return std::unexpected(cannot_heal(describe(message, *renamed)));
+    const auto renamed = is_rewritten_delete(row) ? topic.fields.find_rename(next, topic.hidden)
+                                                  : topic.fields.add(next, topic.hidden);
+    if (renamed) return std::unexpected(cannot_heal(describe(message, *renamed)));
     if (auto& stored = setup_.history->topic_fields[name]; stored != topic.fields.stored())
         stored = topic.fields.stored();
     return {};

@@ -2,7 +2,7 @@
 copy right, or a problem whose remedy makes it right.
 Method: short scenarios (sync_pair.py) that compare the copy with a query of the source."""
 from postgres_capture import component
-from sync_edits import PLAIN, TOPIC, await_idle_slots, effects, problem, reset
+from sync_edits import PLAIN, TOPIC, await_idle_slots, effects, problem, reset, stopped
 from sync_pair import EVOLVING, full_scenario, main
 
 ITEMS = """create table items(id int primary key, n int, at timestamp);
@@ -80,6 +80,49 @@ def new_sink_of_a_dropped_table_has_no_problem(sync):
     sync.expect("select definition->'other_writers'->>'b' is not null from weir.notes "
                 "where sink = 'a'", True)
     assert not sync.weir.trace("a")
+
+
+@full_scenario
+def new_sink_reports_the_rows_of_a_sink_that_is_not_running(sync):
+    old = capture(sync) + transform("va", "id, max(n) as n", "group by id")
+    new = old + transform("vb", "id, max(n) * 2 as n", "where id < 3 group by id")
+    start(sync, old + report(sync, "va", "a"))
+    has_factor(sync, 1)
+    sync.reload(new + report(sync, "vb", "copy"))
+    sync.run_remedy(sync.problem("the sink a, which wrote it before.*weir reset copy"))
+    reset(sync, "copy")
+    sync.expect(COPY, (1, 2), (2, 4))
+    sync.until(lambda: not sync.weir.trace("copy"), "no problem")
+
+
+@full_scenario
+def paused_shard_is_a_problem_only_until_it_runs(sync):
+    shards = capture(sync) + "".join(
+        transform(name, "id, max(n) as n", f"where id {test} group by id")
+        for name, test in (("va", "< 3"), ("vb", "= 3"))) + report(sync, "va", "a")
+    start(sync, shards)
+    sync.expect("select id from report", 1, 2)
+    with stopped(sync, "a"):
+        sync.reload(shards + report(sync, "vb"))
+        problem(sync, "copy", "start that sink")
+    sync.until(lambda: not sync.weir.trace("copy") + sync.weir.trace("a"), "no problem")
+    has_factor(sync, 1)
+
+
+@full_scenario
+def stateless_sql_gets_a_text_key(sync):
+    def text(columns):
+        return capture(sync) + transform("t", columns, to="out") + report(sync, "out")
+    start(sync, text("id, n"))
+    has_factor(sync, 1)
+    sync.reload(text("'item-' || id as _key, id, n"))
+    sync.source("delete from items where id = 1; update items set n = 7 where id = 2")
+    sync.run_remedy(sync.problem("DELETE FROM"))
+    for name in ("t", "copy"):
+        reset(sync, name)
+        sync.expect(COPY, (2, 7), (3, 3))
+    sync.source("delete from items where id = 2")
+    sync.expect(COPY, (3, 3))
 
 
 @full_scenario

@@ -269,6 +269,54 @@ def dropped_deletes_are_a_problem_only_if_one_occurred(sync):
 
 
 @full_scenario
+def undone_rounding_is_a_problem(sync):
+    sync.source(TABLES + "alter table items alter n type numeric; update items set n = 0.1")
+    sync.start(None, PLAIN | {"decimal.handling.mode": "double"})
+    sync.expect("select id from items", 1, 2, 3)
+    assert "former decimal.handling.mode" in effects(sync, sync.components(source=PLAIN))["shop"]
+    edit(sync, PLAIN)
+    problem(sync, "shop", "public.items.*has rounded.*weir reset shop")
+
+
+@full_scenario
+def undone_cast_is_a_problem(sync):
+    cast = UNWRAP | {"transforms": "u,c", "transforms.c.type": "Cast$Value",
+                     "transforms.c.spec": "n:int8"}
+    start_rows(sync, {}, ROWS | cast)
+    edit(sync, PLAIN, ROWS | UNWRAP)
+    problem(sync, "copy", "changes or values of.*weir reset copy")
+    edit(sync, PLAIN | cast, ROWS)
+    sync.source("insert into items values (4, 257)")
+    sync.expect("select n from items where id = 4", 1)
+    edit(sync, PLAIN | UNWRAP, ROWS)
+    problem(sync, "shop", "public.items lacks values.*former step")
+
+
+def miss_a_delete_in_another_publication(sync, source):
+    sync.source("create publication given for all tables with (publish = 'insert, update')")
+    start(sync, source)
+    edit(sync, source | {"publication": {"mode": "existing", "name": "given"}})
+    sync.until(lambda: sync.weir.log().count("streaming from") > 1, "the restart")
+    is_right(sync)
+    sync.source("delete from items where id = 1; insert into items values (4)")
+    sync.expect("select id from items", 1, 2, 3, 4)
+    edit(sync, source)
+
+
+@full_scenario
+def publication_that_has_left_out_deletes_is_a_problem_afterwards(sync):
+    miss_a_delete_in_another_publication(sync, PLAIN)
+    problem(sync, "shop", "changed without events.*weir reset shop")
+    reset_mends(sync)
+
+
+@full_scenario
+def exact_format_repairs_what_a_publication_has_left_out(sync):
+    miss_a_delete_in_another_publication(sync, {})
+    is_right(sync)
+
+
+@full_scenario
 def another_salt_is_a_problem(sync):
     hashed = PLAIN | {"columns.hash": ["public.items.n"]}
     start_rows(sync, hashed | {"columns.hash_salt": "first"}, {})

@@ -7,25 +7,34 @@
 namespace weir::transforms::sql {
 namespace {
 
-// For each output, the columns that it shows.
-using column_origins = std::map<std::string, std::set<std::string>>;
+struct output_origins {
+    std::string name;
+    std::set<std::string> columns;  // those that the output shows
+};
+using output_list = std::vector<output_origins>;
 
 bool shows_argument(const syntax_node& node, std::size_t index) {
     constexpr std::string_view functions[] = {"array_agg",
                                               "btrim",
                                               "concat",
                                               "concat_ws",
+                                              "format",
                                               "initcap",
                                               "json_agg",
-                                              "jsonb_agg",
+                                              "json_build_array",
                                               "json_build_object",
+                                              "jsonb_agg",
+                                              "jsonb_build_array",
+                                              "jsonb_build_object",
                                               "lower",
                                               "ltrim",
                                               "max",
                                               "min",
-                                              "jsonb_build_object",
-                                              "string_agg",
+                                              "row_to_json",
                                               "rtrim",
+                                              "string_agg",
+                                              "to_json",
+                                              "to_jsonb",
                                               "upper"};
     switch (node.kind) {
         case node_kind::cast:
@@ -49,60 +58,80 @@ bool shows_argument(const syntax_node& node, std::size_t index) {
     }
 }
 
-// It does not recurse, because a chain of || may be very long.
-std::set<std::string> shown_columns(const syntax_node& value) {
-    std::set<std::string> out;
-    for (std::vector pending = {&value}; !pending.empty();) {
-        const auto& node = *pending.back();
-        pending.pop_back();
-        if (node.kind == node_kind::column && !node.names.empty()) out.insert(node.names.back());
-        for (std::size_t index = 0; index < node.arguments.size(); ++index) {
-            if (shows_argument(node, index)) pending.push_back(&node.arguments[index]);
-        }
-    }
-    return out;
-}
-
-void add_origins(const column_origins& from, column_origins& into) {
-    for (const auto& [name, columns] : from)
-        into[name].insert(columns.begin(), columns.end());
-}
-
 class origin_finder {
   public:
     // All references to a query of WITH share its result.
-    const column_origins& of_select(const select_statement& select) {
+    const output_list& of_select(const select_statement& select) {
         const auto [place, is_added] = found_.try_emplace(&select);
         auto& out = place->second;
         if (!is_added) return out;
         for (const auto& each : select.branches)
-            add_origins(of_select(*each), out);
-        column_origins inner;
-        add_inputs(select.from, inner);
-        for (const auto& output : select.outputs) {
-            for (const auto& column : shown_columns(output.value)) {
-                if (column == "*") {
-                    add_origins(inner, out);
-                    continue;
-                }
-                auto& origins = out[output_name(output)];
-                origins.insert(column);
-                if (inner.contains(column))
-                    origins.insert(inner[column].begin(), inner[column].end());
+            add_branch(of_select(*each), out);
+        from_items from;
+        add_items(select.from, from);
+        for (const auto& each : select.outputs) {
+            const auto& value = each.value;
+            if (value.kind == node_kind::column && value.names.back() == "*") {
+                out.insert(out.end(), from.outputs.begin(), from.outputs.end());
+            } else {
+                out.push_back({output_name(each), shown_columns(value, from)});
             }
         }
         return out;
     }
 
   private:
-    void add_inputs(const std::vector<select_origin>& from, column_origins& into) {
-        for (const auto& each : from) {
-            if (each.select) add_origins(of_select(*each.select), into);
-            add_inputs(each.group, into);
+    struct from_items {
+        std::set<std::string> names;
+        output_list outputs;  // of those that are selects
+    };
+
+    // A UNION matches its outputs by position.
+    static void add_branch(const output_list& branch, output_list& into) {
+        for (std::size_t index = 0; index < branch.size(); ++index) {
+            if (index == into.size()) into.push_back({branch[index].name, {}});
+            into[index].columns.insert(branch[index].columns.begin(), branch[index].columns.end());
         }
     }
 
-    std::map<const select_statement*, column_origins> found_;
+    void add_items(const std::vector<select_origin>& items, from_items& into) {
+        for (const auto& each : items) {
+            add_items(each.group, into);
+            into.names.insert(each.alias.empty() ? each.name : each.alias);
+            auto outputs = each.select ? of_select(*each.select) : output_list();
+            for (std::size_t index = 0; index < std::min(outputs.size(), each.columns.size());
+                 ++index)
+                outputs[index].name = each.columns[index];
+            std::ranges::move(outputs, std::back_inserter(into.outputs));
+        }
+    }
+
+    // It does not recurse into arguments, because a chain of || may be very long.
+    std::set<std::string> shown_columns(const syntax_node& value, const from_items& from) {
+        std::set<std::string> out;
+        for (std::vector pending = {&value}; !pending.empty();) {
+            const auto& node = *pending.back();
+            pending.pop_back();
+            for (std::size_t index = 0; index < node.arguments.size(); ++index) {
+                if (shows_argument(node, index)) pending.push_back(&node.arguments[index]);
+            }
+            if (node.select && node.kind != node_kind::exists) {
+                for (const auto& each : of_select(*node.select))
+                    out.insert(each.columns.begin(), each.columns.end());
+            }
+            if (node.kind != node_kind::column) continue;
+            const auto& name = node.names.back();
+            const bool is_row =
+                &node != &value && node.names.size() == 1 && from.names.contains(name);
+            out.insert(is_row ? "*" : name);
+            for (const auto& each : from.outputs) {
+                if (each.name == name) out.insert(each.columns.begin(), each.columns.end());
+            }
+        }
+        return out;
+    }
+
+    std::map<const select_statement*, output_list> found_;
 };
 
 }  // namespace

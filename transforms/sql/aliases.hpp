@@ -8,7 +8,7 @@
 namespace weir::transforms::sql {
 
 // Pairs of a column and an output that shows its whole value, also after a cast, lower() or ||.
-// Results such as those of md5(), count() or substr() do not count.
+// Results such as those of md5(), count() or substr() do not count. The column "*" is a whole row.
 std::vector<std::pair<std::string, std::string>> aliases_of(const select_statement& statement);
 
 }  // namespace weir::transforms::sql

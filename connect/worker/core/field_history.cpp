@@ -16,6 +16,7 @@ constexpr std::size_t hash_letters = base::base64_size(hash_bytes);
 // Kafka limits the metadata of an offset to 4096 bytes by default.
 constexpr std::size_t stored_bytes_max = 3600;
 constexpr std::size_t table_letters_max = 12;  // its number and two separators
+constexpr std::size_t table_bytes_min = table_letters_max + (2 * hash_letters);
 
 std::uint32_t hash_of(std::string_view name) {
     return base::crc32c(base::as_bytes(name)) >> 8U;
@@ -69,9 +70,13 @@ void field_history::clear() {
 
 void field_history::store() {
     stored_ = std::to_string(++version_);
+    auto tables_left = tables_.size();
     for (const auto& [table, fields] : tables_) {
-        if (stored_.size() + table_letters_max >= stored_bytes_max) break;
-        const auto room = (stored_bytes_max - table_letters_max - stored_.size()) / hash_letters;
+        // Each table gets a share, so that all keep their hidden fields.
+        const auto rest = stored_bytes_max - stored_.size();
+        if (rest < table_bytes_min) break;
+        const auto share = std::max(rest / tables_left--, table_bytes_min);
+        const auto room = (share - table_letters_max) / hash_letters;
         const auto kept = std::span(fields.hashes).first(std::min(room, fields.hashes.size()));
         stored_.append(",").append(std::to_string(table)).append(":").append(write_hashes(kept));
     }

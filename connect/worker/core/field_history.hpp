@@ -31,6 +31,7 @@ class field_history {
     };
     // Whether they differ from those of the table's previous row since the last merge.
     bool has_other_fields(const row& next) const;
+    std::optional<rename> find_rename(const row& next, std::span<const std::string> hidden) const;
     // A row that shows a rename is not added, so it is found again.
     std::optional<rename> add(const row& next, std::span<const std::string> hidden);
 
@@ -41,7 +42,6 @@ class field_history {
     };
 
     bool is_known(std::string_view name, std::uint32_t table) const;
-    std::optional<rename> find_rename(const row& next, std::span<const std::string> hidden) const;
     void store();
 
     std::map<std::uint32_t, table_fields> tables_;

@@ -55,8 +55,9 @@ std::string stamp_of_sql(std::string_view sql) {
 
 bool may_be_volatile(std::string_view sql) {
     const auto text = without_layout(sql);
-    constexpr std::string_view calls[] = {"now(",      "current_date", "current_time",
-                                          "localtime", "_timestamp()", "random"};
+    constexpr std::string_view calls[] = {"now(",        "current_date", "current_time",
+                                          "localtime",   "_timestamp()", "random(",
+                                          "random_uuid("};
     return std::ranges::any_of(calls, [&](auto each) { return text.contains(each); });
 }
 

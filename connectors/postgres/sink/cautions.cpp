@@ -101,7 +101,8 @@ std::string exposure_of(const outline_change& change, const sink_options& option
     return {};
 }
 
-std::string rounding_of(const outline_change& change, const target_table& table) {
+std::vector<std::string> roundings_of(const outline_change& change, const target_table& table) {
+    std::vector<std::string> out;
     // Only `exact` has lengths and precisions, so the types of two formats are not comparable.
     if (change.before.is_exact != change.now.is_exact) return {};
     for (const auto& each : change.now.columns) {
@@ -110,12 +111,12 @@ std::string rounding_of(const outline_change& change, const target_table& table)
         if (earlier == nullptr || earlier->type == each.type || !index) continue;
         const auto& column = table.columns[*index];
         if (!rounds(column, each.type)) continue;
-        return "column " + each.name + " of table " + table.name.text() + " has the type " +
-               column.declared_type + ", which rounds its new values; run: ALTER TABLE " +
-               table.name.quoted() + " ALTER COLUMN " + column.quoted + " TYPE " + each.type +
-               "; then ";
+        out.push_back("column " + each.name + " of table " + table.name.text() + " has the type " +
+                      column.declared_type + ", which rounds its new values; run: ALTER TABLE " +
+                      table.name.quoted() + " ALTER COLUMN " + column.quoted + " TYPE " +
+                      each.type + "; ");
     }
-    return {};
+    return out;
 }
 
 }  // namespace weir::connectors::postgres

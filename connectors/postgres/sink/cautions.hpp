@@ -18,8 +18,8 @@ struct outline_change {
 // Why writing the new columns may reveal an excluded one; empty if it cannot.
 std::string exposure_of(const outline_change& change, const sink_options& options,
                         std::string_view topic);
-// Why the table rounds a column whose type has become finer, for table_notes::note_difference();
-// empty if it rounds none.
-std::string rounding_of(const outline_change& change, const target_table& table);
+// A text for table_notes::note_difference() for each column that rounds a type that has become
+// finer.
+std::vector<std::string> roundings_of(const outline_change& change, const target_table& table);
 
 }  // namespace weir::connectors::postgres

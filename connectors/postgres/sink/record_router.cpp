@@ -170,6 +170,7 @@ database_result<row_mapping*> record_router::mapping_for(const routed& input) {
                               is_view_with_null_key(input.record);
     for (auto each = feed.mappings.begin(); each != feed.mappings.end(); ++each) {
         const auto& shape = each->shape();
+        if (shape.only_deletes && !value.is_absent()) continue;
         if (shape.schema != feed.last_schema || shape.keys != keys ||
             shape.has_null_key != has_null_key || !has_key_of(shape, input.record, options_))
             continue;
@@ -179,6 +180,8 @@ database_result<row_mapping*> record_router::mapping_for(const routed& input) {
     record_shape shape{feed.last_schema, row_form(input.record.key).row().schema, keys,
                        key_columns_of(input.record, keys, options_), feed.has_events};
     shape.has_null_key = has_null_key;
+    // After an edit of a view, a tombstone may have a key that the table has no constraint for.
+    shape.only_deletes = value.is_absent() && value.is_of_view();
     if (keys == key_mode::record_key && shape.key.empty() && !feed.has_events)
         return bad_record(
             "the record has no key, which primary.key.mode = \"record_key\" requires");
@@ -241,12 +244,26 @@ database_result<void> record_router::add_row(const routed& input, const weir_rec
     return queue(input, write, {});
 }
 
+// After an edit of a view's key, a tombstone may precede the first row with that key.
+bool record_router::has_future_key(const routed& input) const {
+    const row_form value(input.record.value);
+    const auto& feed = input.feed;
+    if (!value.is_absent() || !value.is_of_view() || !feed.outline || !feed.table->writer)
+        return false;
+    const auto is_missing = [&](const std::string& name) {
+        return feed.outline->find(name) == nullptr &&
+               !feed.table->writer->table().index_of(options_.stored_name(name));
+    };
+    return std::ranges::any_of(key_columns_of(input.record, keys_for(input), options_), is_missing);
+}
+
 database_result<void> record_router::add_delete(const routed& input) {
     const row_form value(input.record.value);
     if (!options_.deletes && input.feed.noted->is_copy)
         tables_.notes().set(*input.feed.noted, &table_note::has_skipped_delete);
     if (!options_.deletes || keys_for(input) == key_mode::kafka) return {};
     if (!input.feed.table->writer && data::is_null(value.row())) return {};
+    if (has_future_key(input)) return {};
     const auto found = mapping_for(input);
     if (!found) return std::unexpected(found.error());
     auto& mapping = **found;

@@ -51,6 +51,7 @@ class record_router {
     database_result<void> add_row(const routed& input, const weir_record* moved_from);
     database_result<void> add_delete(const routed& input);
     database_result<void> release(topic_state& topic);
+    bool has_future_key(const routed& input) const;
     key_mode keys_for(const routed& input) const;
     database_result<row_mapping*> mapping_for(const routed& input);
     database_result<void> queue(const routed& input, row_write write,

@@ -17,6 +17,7 @@ struct record_shape {
     std::vector<std::string> key;  // the columns; empty: none
     bool is_event = false;
     bool has_null_key = false;  // a row of a view, such as the group of nulls
+    bool only_deletes = false;  // the table may not be ready for rows with this key
 };
 
 // A member of an event's `source`, as text; empty if there is none.

@@ -33,12 +33,12 @@ database_result<bool> has_rows(sql_session& on, const target_name& table,
 database_result<bool> have_same_rows(sql_session& on, const std::array<target_name, 2>& tables) {
     std::vector<target_table> found;
     for (const auto& each : tables) {
+        auto table = read_target_table(on, each);
+        if (!table) return std::unexpected(table.error());
+        if (!*table || !(*table)->is_table) return true;
         const auto access = access_to(on, each);
         if (!access) return std::unexpected(access.error());
         if (*access != table_access::readable) return false;
-        auto table = read_target_table(on, each);
-        if (!table) return std::unexpected(table.error());
-        if (!*table) return false;
         found.push_back(std::move(**table));
     }
     std::vector<std::string> shared;

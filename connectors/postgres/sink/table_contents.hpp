@@ -10,8 +10,8 @@ namespace weir::connectors::postgres {
 database_result<bool> has_rows(sql_session& on, const target_name& table,
                                const std::string& prelude = {});
 
-// Whether the tables have the same values in the columns that both have. Scans both; false if one
-// cannot be read.
+// Whether the tables have the same values in the columns that both have. Scans both. False if one
+// may not be read; true if one is a view, which may stand for the renamed table.
 database_result<bool> have_same_rows(sql_session& on, const std::array<target_name, 2>& tables);
 
 }  // namespace weir::connectors::postgres

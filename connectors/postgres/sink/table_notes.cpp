@@ -84,6 +84,7 @@ table_note table_note::from_json(const std::string& text) {
     out.is_reloading = from["reloading"].is_true();
     out.has_types = from["types"].is_true();
     out.was_left = from["left"].is_true();
+    out.former_sink = from["former_sink"].string();
     out.difference = from["difference"].string();
     if (!from["other_writers"].is_object()) return out;
     out.other_writers.emplace();
@@ -116,6 +117,7 @@ std::string table_note::json() const {
                                                                            skipped_columns.end())));
     if (has_types) out.set("types", true);
     if (was_left) out.set("left", true);
+    if (!former_sink.empty()) out.set("former_sink", former_sink);
     if (!difference.empty()) out.set("difference", difference);
     if (other_writers) {
         auto writers = base::json::value::object();
@@ -141,10 +143,17 @@ std::string skipped_data(const stored_table& feed, const table_note& note,
                          const sink_options& options) {
     const auto table = "table " + feed.target.text();
     const auto reset = "run `weir reset " + options.name + "`";
-    if (!note.difference.empty()) return note.difference + reset;
+    if (!note.difference.empty()) return note.difference + "then " + reset;
     if (note.has_missed_changes)
         return table + " lacks the changes that the sink wrote to another table meanwhile; " +
                reset;
+    if (note.has_former_rows && options.deletes && !note.former_sink.empty()) {
+        return table + " has rows that topic " + feed.topic + " has not written, and the sink " +
+               note.former_sink +
+               ", which wrote it before, is not running; start that sink, or if this one replaces "
+               "it, run: DELETE FROM " +
+               feed.target.quoted() + "; then " + reset;
+    }
     if (note.has_former_rows && options.deletes) {
         return table + " has rows from a topic that the sink no longer reads, and topic " +
                feed.topic + " has not written them again, so their source may have deleted them; " +
@@ -209,6 +218,7 @@ database_result<void> table_notes::load() {
 }
 
 void table_notes::begin_topic(const std::string& topic, std::int64_t first_offset) {
+    has_begun_topic_ = true;
     if (first_offset > 0) late_topics_.insert(topic);
     for (auto& [name, each] : tables_) {
         if (each.stored.topic != topic) continue;
@@ -278,24 +288,31 @@ database_result<void> table_notes::move_to(noted_table& table, const target_name
     if (!stays->empty())
         note.left_tables[table.stored.target.text()] =
             note.has_missed_changes || !note.flaw.empty() || !note.difference.empty();
-    note.difference.clear();
     const auto known = note.left_tables.extract(target.text());
     note.has_missed_changes = known && known.mapped();
     if (known) mend(table);
+    if (known) note.difference.clear();
     if (known || note.is_reset) return {};
-    // An empty table gets another problem.
+    return compare_tables(table, target);
+}
+
+database_result<void> table_notes::compare_tables(noted_table& table, const target_name& target) {
+    const auto& former = table.stored.target;
+    const bool is_compared = std::ranges::any_of(tables_, [&](const auto& each) {
+        return each.second.stored.target == target &&
+               each.second.note.left_tables.contains(former.text());
+    });
     const auto filled = has_rows(database_.session(), target);
     if (!filled) return std::unexpected(filled.error());
-    if (!*filled) return {};
-    const auto is_clone = have_same_rows(database_.session(), {table.stored.target, target});
+    // An empty table gets another problem.
+    if (is_compared || !*filled) return {};
+    const auto is_clone = have_same_rows(database_.session(), {former, target});
     if (!is_clone) return std::unexpected(is_clone.error());
-    if (!*is_clone) {
-        note_difference(
-            table,
-            "table " + target.text() + " had other rows than " + table.stored.target.text() +
-                " when `table` was changed; copy them if you need them, and run: DELETE FROM " +
-                target.quoted() + "; then ");
-    }
+    if (*is_clone) return {};
+    note_difference(table, "table " + target.text() + " had other rows than " + former.text() +
+                               " when `table` was changed; unless some are of another writer or "
+                               "still needed, run: DELETE FROM " +
+                               target.quoted() + "; ");
     return {};
 }
 
@@ -311,7 +328,11 @@ database_result<void> table_notes::watch_former_rows(noted_table& table) {
         const auto& other = each.second;
         return other.has_left && other.note.has_rows && other.stored.target == table.stored.target;
     });
-    if (!has_predecessor) return {};
+    // Whether such a sink is gone or is a shard shows only later.
+    const auto& writers = table.note.other_writers;
+    const bool follows_sink = !has_predecessor && has_begun_topic_ && writers && !writers->empty();
+    if (!has_predecessor && !follows_sink) return {};
+    table.note.former_sink = follows_sink ? writers->begin()->first : "";
     if (first_xid_ == 0) {
         const auto xid = current_xid();
         if (!xid) return std::unexpected(xid.error());
@@ -354,6 +375,8 @@ void table_notes::check_writers(noted_table& table) {
                             "`weir reset " +
                             options_.name + "`");
     }
+    const auto former = now.find(table.note.former_sink);
+    if (former != now.end() && former->second == runs_beside) forget_former_rows(table);
     table.note.other_writers = std::move(now);
     note_change(table);
 }
@@ -381,6 +404,7 @@ void table_notes::find_former_rows(noted_table& table) {
     auto& note = table.note;
     const auto began_ms = base::steady_ms();
     if (note.former_before_xid == 0 || table.has_left || began_ms < table.scan_at_ms) return;
+    if (!note.former_sink.empty() && !table.has_checked_writers) return;
     if (!knows_loads_ || std::ranges::count(loads_.loading, table.stored.topic) > 0) return;
     const auto rows = database_.session().query(
         "SET LOCAL lock_timeout = '10ms'; SELECT FROM " + table.stored.target.quoted() +
@@ -400,6 +424,7 @@ void table_notes::find_former_rows(noted_table& table) {
 void table_notes::forget_former_rows(noted_table& table) {
     table.note.has_former_rows = false;
     table.note.former_before_xid = 0;
+    table.note.former_sink.clear();
     note_change(table);
     for (auto& [name, other] : tables_) {
         if (!other.has_left || other.stored.target != table.stored.target) continue;
@@ -478,16 +503,21 @@ void table_notes::note_types(noted_table& table) {
                             "between the tables " +
                             other.target.text() + " and " + feed.target.text() +
                             "; undo the edit of this sink, or else delete the topic and reset its "
-                            "writer; then ");
+                            "writer; ");
     }
 }
 
 void table_notes::note_difference(noted_table& table, const std::string& text) {
-    if (std::exchange(table.note.difference, text) != text) note_change(table);
+    if (table.note.difference.contains(text)) return;
+    table.note.difference += text;
+    note_change(table);
 }
 
 void table_notes::forget_difference(noted_table& table, const std::string& text) {
-    if (table.note.difference == text) note_difference(table, {});
+    const auto at = table.note.difference.find(text);
+    if (at == std::string::npos) return;
+    table.note.difference.erase(at, text.size());
+    note_change(table);
 }
 
 void table_notes::skip_column(noted_table& table, const std::string& name) {

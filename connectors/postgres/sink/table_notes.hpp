@@ -33,12 +33,13 @@ struct table_note {
     std::map<std::string, bool> left_tables = {};
     // The rows of that topic are older than this transaction. 0: no scan is due.
     std::uint32_t former_before_xid = 0;
-    bool is_reset = false;        // a reset has kept only `left_tables`
-    std::string origin = {};      // identifies the writer without its names; empty: not known
-    bool is_reloading = false;    // the flaw ends if the running load finishes
-    bool has_types = false;       // the feed has had a record with typed columns
-    bool was_left = false;        // `from` has lacked the topic since the feed last ran
-    std::string difference = {};  // see table_notes::note_difference()
+    bool is_reset = false;         // a reset has kept only `left_tables`
+    std::string origin = {};       // identifies the writer without its names; empty: not known
+    bool is_reloading = false;     // the flaw ends if the running load finishes
+    bool has_types = false;        // the feed has had a record with typed columns
+    bool was_left = false;         // `from` has lacked the topic since the feed last ran
+    std::string difference = {};   // see table_notes::note_difference()
+    std::string former_sink = {};  // the former rows are of this sink, not of a topic in `from`
     std::optional<writer_times> other_writers = {};
 
     static table_note from_json(const std::string& text);
@@ -131,6 +132,7 @@ class table_notes {
     using key = std::tuple<std::string, std::string, std::string>;
 
     database_result<void> move_to(noted_table& table, const target_name& target);
+    database_result<void> compare_tables(noted_table& table, const target_name& target);
     void outdate_left_tables(noted_table& table);
     database_result<void> watch_former_rows(noted_table& table);
     database_result<void> note_return(noted_table& table);
@@ -152,8 +154,9 @@ class table_notes {
     std::set<key> flawed_;
     std::set<std::string> late_topics_;  // whose first records were gone when the sink began
     topic_loads loads_;
-    bool knows_loads_ = false;  // from the first cut on
-    key checked_;               // last, by check_some()
+    bool has_begun_topic_ = false;  // in this task
+    bool knows_loads_ = false;      // from the first cut on
+    key checked_;                   // last, by check_some()
     std::int64_t check_at_ms_ = 0;
     std::int64_t loaded_at_ms_ = 0;
     std::uint32_t first_xid_ = 0;  // no later than this task's writes of a new topic

@@ -281,9 +281,10 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
     if (knows_before && table.writer && feed.noted->is_copy) {
         const auto& stored = table.writer->table();
         // The problem ends if the change of the type is undone.
-        notes_.forget_difference(*feed.noted, rounding_of({now, before}, stored));
-        const auto rounding = rounding_of({before, now}, stored);
-        if (!rounding.empty()) notes_.note_difference(*feed.noted, rounding);
+        for (const auto& each : roundings_of({now, before}, stored))
+            notes_.forget_difference(*feed.noted, each);
+        for (const auto& each : roundings_of({before, now}, stored))
+            notes_.note_difference(*feed.noted, each);
     }
     return {};
 }
@@ -357,8 +358,7 @@ database_result<row_mapping*> table_set::add_mapping(table_feed& feed, record_sh
                           " ADD COLUMN " + connection::identifier(each) + " text;";
         return is_odd_key ? bad_record(text) : obstacle(text);
     }
-    // After an edit of a view, a tombstone may have a key whose constraint is gone.
-    if (value.is_absent() && value.is_of_view()) key.clear();
+    if (shape.only_deletes) key.clear();
     const auto obstacles = table.obstacles({key, feed.has_events}, options_);
     if (!obstacles.empty())
         return is_odd_key ? bad_record(obstacles[0]) : obstacle(base::join(obstacles, " "));

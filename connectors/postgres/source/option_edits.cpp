@@ -13,6 +13,7 @@
 #include "connectors/postgres/source/rules/hashing.hpp"
 #include "connectors/postgres/source/table_reading.hpp"
 #include "connectors/postgres/types/codec.hpp"
+#include "connectors/postgres/types/oids.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -154,6 +155,24 @@ std::uint32_t options_checksum(const source_settings& settings, const event_opti
 // The items of table_form::hidden; see slot/FORMAT.md.
 constexpr std::uint32_t column_bits = 0xffff;
 constexpr std::uint32_t step_bit = 0x8000;
+// No column has these numbers.
+constexpr std::uint32_t rounded_decimals = 0x7fff;
+constexpr std::uint32_t rounded_times = 0x7ffe;
+
+bool is_rounding(std::uint32_t item) {
+    return item == rounded_decimals || item == rounded_times;
+}
+
+void add_roundings(const relation& table, const value_options& values, table_form& into) {
+    const auto has_type = [&](oid type) {
+        return std::ranges::count(table.columns, type, &column::type) > 0;
+    };
+    if (into.is_exact) return;
+    if (values.decimal == decimal_mode::as_double && has_type(oids::numeric))
+        into.hidden.push_back(rounded_decimals);
+    if (values.time == time_mode::connect && (has_type(oids::timestamp) || has_type(oids::time)))
+        into.hidden.push_back(rounded_times);
+}
 
 std::uint32_t hidden_by_step(const std::string& omission) {
     checksum out;
@@ -201,6 +220,10 @@ std::string flaw_of_table(const source_settings& settings, const stored_position
         if ((each & step_bit) != 0)
             return "the topic of " + name +
                    " lacks values or changes that a former step of `smt` has left out";
+        if (is_rounding(each) && !now.is_exact)
+            return "the earlier records of " + name + " have values that a former " +
+                   (each == rounded_times ? "time.precision.mode" : "decimal.handling.mode") +
+                   " has rounded";
         if (is_edited && !now.is_exact)
             return "the earlier records of " + name +
                    " lack values that a column rule has hidden, or have hidden them in another way";
@@ -238,6 +261,7 @@ record_forms forms_of(const source_settings& settings, const opened_stream& open
             if (is_excluded || change != nullptr)
                 into.hidden.push_back(hidden_by_rule(each, change));
         }
+        add_roundings(of, events.values, into);
         const auto steps = all_steps.of_topic(topic_of(of, events));
         for (const auto& each : steps.omissions)
             into.hidden.push_back(hidden_by_step(each));
@@ -298,7 +322,8 @@ std::string find_lifted_rule(const stored_position& stored, const record_forms& 
         const auto was = stored.earlier.forms.find(name);
         if (was == stored.earlier.forms.end() || was->second.options == form.options) continue;
         const auto is_uncovered = [&](std::uint32_t item) {
-            return (item & step_bit) == 0 && !hides_column(form, item & column_bits);
+            return (item & step_bit) == 0 && !is_rounding(item) &&
+                   !hides_column(form, item & column_bits);
         };
         if (std::ranges::any_of(was->second.hidden, is_uncovered))
             return "the edit would reveal a hidden column of " + name + ", and " + unused->text();

@@ -126,6 +126,7 @@ class source_forecast {
 
     sdk::outcome run() {
         open_request request;
+        const auto former_tables = stored_.tables;
         if (change_.is_reset()) {
             if (auto known = forecast_reset(request); !known.is_ok() || is_refused_) return known;
         } else if (!before_ && stored_.log) {
@@ -150,6 +151,7 @@ class source_forecast {
         tables_ = captured_tables(opened_.captured.tables, opened_.captured.via_root);
         if (!opened_.gap.empty()) change_.report(WEIR_EFFECT_LOSS, opened_.gap);
         if (change_.is_reset()) report_replaced_rows();
+        if (before_ && former_tables) report_abandoned_tables(*former_tables);
         if (before_ && stored_.tables) report_edit();
         report_moved();
         report_other_forms();
@@ -236,7 +238,8 @@ class source_forecast {
         if (settings_.events.format != event_format::flat) {
             return change_.report(
                 WEIR_EFFECT_LOSS,
-                "a truncate event in each topic makes views and Postgres sinks discard all rows "
+                "a truncate event in each topic that it loads makes views and Postgres sinks "
+                "discard all rows "
                 "that they have from it, also a history of changes and the rows of other writers",
                 "to keep a sink's rows, first set truncate.enabled = false there, or behind "
                 "SQL delete.enabled = false");
@@ -259,7 +262,6 @@ class source_forecast {
                            "once the source has switched, and if nothing else uses it, run: " +
                                drop_publication_statement(*before_));
         }
-        report_abandoned_tables();
         report_exposed_columns();
         report_unread_edit();
     }
@@ -290,10 +292,10 @@ class source_forecast {
                        "afterwards run `weir snapshot " + settings_.component + " TABLE...`");
     }
 
-    void report_abandoned_tables() const {
+    void report_abandoned_tables(const known_tables& former) const {
         const auto now = list_tables(opened_.captured.tables, opened_.captured.via_root);
         std::vector<std::string> names;
-        for (const auto& each : stored_.tables->tables) {
+        for (const auto& each : former.tables) {
             if (!now.has(each.name) && (names.empty() || names.back() != each.name))
                 names.push_back(each.name);
         }

@@ -96,6 +96,10 @@ class comparison {
         if (drift) warn_of(each, *drift, is_wanted && is_due);
         if (drift && drift->needs_read && is_wanted && !history_.repairs)
             out_.unrepaired[now.name] |= needs_more_than_read(*each.table, *before, *drift);
+        // Only a truncate event removes the rows that were deleted meanwhile.
+        if (drift && is_wanted && !history_.truncates &&
+            missed_deletes({history_.known->publication, out_.known.publication}))
+            out_.unrepaired[now.name] = true;
         if (!is_wanted || !is_due) return keep(now);
         if (!each.table->can_select && !each.named->can_select)
             return out_.forbidden.push_back(now.name);

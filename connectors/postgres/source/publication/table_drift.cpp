@@ -10,6 +10,8 @@
 namespace weir::connectors::postgres {
 namespace {
 
+constexpr std::uint32_t delete_bit = 4;  // in publication_shape::operations
+
 // Five digits keep the position of a source with many tables small. The result is never 0.
 std::uint32_t short_checksum(std::uint64_t sum) {
     constexpr std::uint64_t prime = 99'991;
@@ -205,16 +207,23 @@ publication_shape shape_of(const publication_facts& publication) {
     return {.id = publication.id,
             .written_by = publication.written_by,
             .operations = (publication.inserts ? 1U : 0U) | (publication.updates ? 2U : 0U) |
-                          (publication.deletes ? 4U : 0U),
+                          (publication.deletes ? delete_bit : 0U),
             .others = publication.other_options};
 }
 
 bool missed_operations(const publication_history& history) {
     const auto& [before, now] = history;
-    if (before.id != now.id || before.written_by == now.written_by) return false;
+    if (before.id == 0 || (before.id == now.id && before.written_by == now.written_by))
+        return false;
     if ((now.operations & ~before.operations) != 0) return true;
+    if (before.id != now.id) return false;
     // It was altered, yet nothing differs: something was switched off and on again.
     return now.operations == before.operations && now.others == before.others;
+}
+
+bool missed_deletes(const publication_history& history) {
+    const auto& [before, now] = history;
+    return missed_operations(history) && (now.operations & ~before.operations & delete_bit) != 0;
 }
 
 std::optional<table_drift> find_drift(const table_facts& table, const known_table& before,

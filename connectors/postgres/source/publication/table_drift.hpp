@@ -48,5 +48,7 @@ struct publication_history {
 };
 // Whether inserts, updates or deletes that are published now may have been left out in between.
 bool missed_operations(const publication_history& history);
+// Whether deletes are certain to be among them.
+bool missed_deletes(const publication_history& history);
 
 }  // namespace weir::connectors::postgres

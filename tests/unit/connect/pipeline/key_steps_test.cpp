@@ -18,7 +18,8 @@ TEST(describe_key_steps, counts_a_value_step_only_if_the_key_is_made_of_its_fiel
     EXPECT_EQ(describe_key_steps({cast("paid:string"), copy, cast("id:string")}), plain);
     const auto text = describe_key_steps({cast("id:string"), copy});
     EXPECT_NE(text, plain);
-    EXPECT_EQ(describe_key_steps({cast("paid:int32, id:string"), copy}), text);
+    EXPECT_EQ(describe_key_steps({cast("paid:string, id:string"), copy}), text);
+    EXPECT_TRUE(describe_key_steps({cast("paid:int32")}).contains("omits"));
 }
 
 TEST(describe_key_steps, ignores_the_options_that_choose_a_topic) {

@@ -104,14 +104,18 @@ TEST(check_reader_masks, refuses_only_a_new_alias_of_a_hidden_column) {
     const auto check_after = [&](const former_output& former) {
         return check_reader_masks({&sql, &next, &sink}, sql, former);
     };
-    next.stream.sql = "SELECT id FROM a";
+    next.stream.sql = "SELECT id, email FROM a";
     EXPECT_EQ(check_after(without), "");
     next.stream.sql = "SELECT * FROM a";
     EXPECT_THAT(check_after(without), HasSubstr("as \"mail\""));
     EXPECT_EQ(check_after({.aliases = list_aliases(sql)}), "");
     EXPECT_EQ(check_after({}), "");
-    sink.smt[0].options = {{"fields", "email,mail"}};
+    sink.smt[0].options = {{"fields", "email,mail,_key"}};
     EXPECT_EQ(check_after(without), "");
+    for (const auto* name : {"contact", "_key"}) {
+        next.routes[0].aliases = {{"mail", name}};
+        EXPECT_THAT(check_after(without), HasSubstr(name));
+    }
 }
 
 TEST(hidden_inputs, follow_predicates_renames_and_lists_of_kept_fields) {

@@ -66,16 +66,17 @@ TEST(field_history, takes_the_latest_form_of_all_partitions) {
     EXPECT_EQ(add(restored, {"id", "city"}), "");
 }
 
-TEST(field_history, stores_the_hidden_fields_of_the_widest_table_within_the_limit_of_kafka) {
+TEST(field_history, stores_the_hidden_fields_of_many_wide_tables_within_the_limit_of_kafka) {
     std::vector<std::string> names = {"email"};
     for (int index = 1; index < 1600; ++index)
         names.push_back("c" + std::to_string(index));
     field_history history;
-    add(history, {names.begin(), names.end()});
+    for (std::uint32_t table = 0; table < 100; ++table)
+        add(history, {names.begin(), names.end()}, {"email"}, table);
     EXPECT_LT(history.stored().size(), 3800);
     field_history restored;
     restored.merge(history.stored());
-    EXPECT_EQ(add(restored, {"mail"}), "email>mail");
+    EXPECT_EQ(add(restored, {"mail"}, {"email"}, 99), "email>mail");
 }
 
 }  // namespace

@@ -30,7 +30,7 @@ TEST(sql_stamp, stays_the_last_word_after_that_of_the_inputs) {
 
 TEST(sql_stamp, knows_volatile_functions_but_not_in_comments) {
     EXPECT_TRUE(may_be_volatile("SELECT NOW () AS at FROM t"));
-    EXPECT_FALSE(may_be_volatile("SELECT _timestamp FROM t -- not now()"));
+    EXPECT_FALSE(may_be_volatile("SELECT _timestamp, random_seed FROM t -- not now()"));
 }
 
 TEST(sql_stamp, of_a_former_input_counts_until_an_input_has_one) {

@@ -28,6 +28,9 @@ TEST(aliases_of, follow_inner_selects_to_the_outputs) {
     EXPECT_EQ(aliases("WITH q AS (SELECT a AS b FROM t) SELECT b AS c FROM q"), "a>c b>c ");
     EXPECT_EQ(aliases("SELECT * FROM (SELECT a AS b FROM t) q"), "a>b ");
     EXPECT_EQ(aliases("SELECT id FROM (SELECT id, a AS b FROM t) q"), "");
+    EXPECT_EQ(aliases("SELECT (SELECT a) AS x, y FROM t, LATERAL (SELECT b) q(y)"), "a>x b>y ");
+    EXPECT_EQ(aliases("SELECT a, b FROM t UNION ALL SELECT a, c FROM u"), "c>b ");
+    EXPECT_EQ(aliases("SELECT to_jsonb(t) AS x, to_jsonb(t) - 'a' AS y FROM t"), "*>x ");
 }
 
 }  // namespace
