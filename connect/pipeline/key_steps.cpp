@@ -67,7 +67,7 @@ std::string describe_key_steps(const std::vector<data::transform_step>& steps) {
         const bool drops_tombstones = is_filter(step) && step.predicate.ends_with("Tombstone");
         if (leaves_out_deletes(step) || (drops_tombstones && unwraps)) {
             entry.set("deletes", true);
-        } else if (loses_values(step) || (is_filter(step) && !drops_tombstones)) {
+        } else if (changes_values(step) || (is_filter(step) && !drops_tombstones)) {
             entry.set("omits", checksum_of(step_text(step, !tests_topic(step))));
         }
         if (entry.members().empty() && (out.empty() || !is_router(step))) continue;

@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 #include <ranges>
 #include <set>
 
+#include "base/text/ascii.hpp"
 #include "base/text/glob.hpp"
 #include "base/text/java_regex.hpp"
 #include "base/text/lists.hpp"
@@ -176,8 +176,7 @@ struct topic_field {
 
 bool mentions(std::string_view sql, std::string_view name) {
     const auto is_letter = [&](std::size_t at) {
-        return at < sql.size() &&
-               (std::isalnum(static_cast<unsigned char>(sql[at])) != 0 || sql[at] == '_');
+        return at < sql.size() && (base::is_alphanumeric(sql[at]) || sql[at] == '_');
     };
     for (auto at = sql.find(name); at != sql.npos; at = sql.find(name, at + 1)) {
         if ((at == 0 || !is_letter(at - 1)) && !is_letter(at + name.size())) return true;
@@ -212,12 +211,17 @@ std::string check_field(const component& sink, const topic_field& field,
     if (sink.kind != component_kind::sink || !reads_topic(sink, field.topic)) return {};
     const auto hidden = hidden_inputs(sink, field.topic);
     const auto lost = column == "*" ? hidden.begin() : std::ranges::find(hidden, column);
+    if (lost == hidden.end()) return {};
+    // A whole row keeps the names of its columns.
+    if (field.name == "_value" && column == "*") return {};
+    const auto hides_keys = [](const auto& step) {
+        return hides_values(step) && step.type.ends_with("$Key");
+    };
+    if (field.name == "_key" && std::ranges::any_of(sink.smt, hides_keys)) return {};
     // These outputs are no fields of the value, so its mask misses them.
-    const bool is_field =
-        field.name != "_key" && field.name != "_topic" && field.name != "_headers";
-    if (lost == hidden.end() || field.name == "_value" ||
-        (is_field && std::ranges::count(hidden, field.name) > 0))
-        return {};
+    constexpr std::string_view parts[] = {"_headers", "_key", "_topic", "_value"};
+    const bool is_field = std::ranges::count(parts, field.name) == 0;
+    if (is_field && std::ranges::count(hidden, field.name) > 0) return {};
     return fmt::format("sink.{} hides \"{}\" in {}, but would write its values as \"{}\"; {}",
                        sink.name, *lost, field.topic, field.name,
                        is_field ? "hide that name too, or list the fields that the sink may write, "

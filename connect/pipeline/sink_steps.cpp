@@ -30,11 +30,11 @@ sink_filters filters_of(const component& sink, std::string_view topic) {
     text += base::join(out.key_fields, ",");
     for (const auto& step : sink.smt) {
         if (excludes_topic(step, topic)) continue;
-        out.loses_values |= loses_values(step);
+        out.changes_values |= changes_values(step);
         if (leaves_out_deletes(step)) text += "|deletes";
         // Another topic in the predicate changes nothing for this one.
         const bool includes_predicate = topic.empty() || !tests_topic(step);
-        if (loses_values(step) || is_filter(step))
+        if (changes_values(step) || is_filter(step))
             text += "|" + step_text(step, includes_predicate);
         if (is_router(step)) topic = {};
     }
@@ -46,6 +46,16 @@ bool has_field_masks(const component& sink) {
     return sink.kind == component_kind::sink && (std::ranges::any_of(sink.smt, hides_values) ||
                                                  !list_of(sink, "field.exclude.list").empty() ||
                                                  !list_of(sink, "field.include.list").empty());
+}
+
+bool writes_input_key(const component& sink) {
+    const auto sets_key = [](const data::transform_step& step) {
+        return step.type.ends_with("ValueToKey") ||
+               (hides_values(step) && step.type.ends_with("$Key"));
+    };
+    const auto mode = sink.settings.text("primary.key.mode");
+    return sink.type == "postgres" && mode != "none" && mode != "kafka" && mode != "record_value" &&
+           list_of(sink, "primary.key.fields").empty() && std::ranges::none_of(sink.smt, sets_key);
 }
 
 std::vector<std::string> excluded_fields_in(const component& sink, const std::string& topic) {

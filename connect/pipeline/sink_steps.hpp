@@ -9,7 +9,7 @@ struct sink_filters {
     // Of the options that leave out changes or values; 0 if there are none. Sinks store it, so it
     // must stay the same in all releases.
     std::uint32_t checksum = 0;
-    bool loses_values = false;
+    bool changes_values = false;
     // The fields in primary.key.fields. Rows with equal values in them overwrite each other.
     std::vector<std::string> key_fields = {};
 };
@@ -18,6 +18,8 @@ sink_filters filters_of(const component& sink, std::string_view topic = {});
 
 // Whether it is a sink that masks or leaves out fields.
 bool has_field_masks(const component& sink);
+// Whether it is a Postgres sink that takes its key columns from the unchanged key of a record.
+bool writes_input_key(const component& sink);
 // The items of field.exclude.list that may apply to this input.
 std::vector<std::string> excluded_fields_in(const component& sink, const std::string& topic);
 // The fields of the topic's rows that the sink hides. Empty if the sink writes only listed fields,

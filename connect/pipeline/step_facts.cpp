@@ -30,14 +30,16 @@ bool hides_values(const data::transform_step& step) {
     return type.starts_with("MaskField") || type.starts_with("ReplaceField");
 }
 
-bool loses_values(const data::transform_step& step) {
+bool changes_values(const data::transform_step& step) {
     const auto type = short_type(step.type);
     if (type == "Cast$Value") {
         const auto is_lossy = [](auto each) { return !base::trim(each).ends_with("string"); };
         return std::ranges::any_of(base::split(kafka::value_of(step.options, "spec"), ','),
                                    is_lossy);
     }
-    return hides_values(step) || type == "TimestampConverter$Value" || type == "Drop$Value";
+    if (type == "InsertField$Value") return !kafka::value_of(step.options, "static.field").empty();
+    return hides_values(step) || type == "TimezoneConverter" ||
+           type == "TimestampConverter$Value" || type == "Drop$Value";
 }
 
 bool is_filter(const data::transform_step& step) {

@@ -16,8 +16,8 @@ bool is_router(const data::transform_step& step);
 bool routes_by_content(const data::transform_step& step);
 // MaskField and ReplaceField.
 bool hides_values(const data::transform_step& step);
-// Those, and the steps that may round or drop a value, such as Cast.
-bool loses_values(const data::transform_step& step);
+// Those, and the steps that may round, drop, shift or set a value, such as Cast.
+bool changes_values(const data::transform_step& step);
 bool is_filter(const data::transform_step& step);
 // Whether its predicate is TopicNameMatches.
 bool tests_topic(const data::transform_step& step);

@@ -14,8 +14,9 @@
 namespace weir::connect::worker {
 namespace {
 
-void list_names(const weir_value& row, std::vector<std::string_view>& into) {
-    into.clear();
+constexpr std::string_view key_prefix = "key.";
+
+void add_names(const weir_value& row, std::vector<std::string_view>& into) {
     if (row.kind == WEIR_STRUCT && row.schema != nullptr) {
         for (const auto& each : std::span(row.schema->fields, row.schema->field_count))
             into.push_back(data::view(each.name));
@@ -61,7 +62,9 @@ std::string describe(const kafka::message& at, const core::field_history::rename
 }  // namespace
 
 mask_watch::mask_watch(const task_setup& setup)
-    : setup_(setup), has_masks_(pipeline::has_field_masks(*setup.component)) {
+    : setup_(setup),
+      has_masks_(pipeline::has_field_masks(*setup.component)),
+      writes_key_(pipeline::writes_input_key(*setup.component)) {
     setup.history->topic_fields.clear();
 }
 
@@ -86,6 +89,32 @@ read_result mask_watch::load(const kafka::message& next, core::field_history& in
     return {};
 }
 
+void mask_watch::add_key_names(const weir_value& key) {
+    const auto row_count = names_.size();
+    add_names(key, names_);
+    key_names_.resize(names_.size() - row_count);
+    for (std::size_t index = 0; index < key_names_.size(); ++index) {
+        auto& name = names_[row_count + index];
+        name = key_names_[index].assign(key_prefix).append(name);
+    }
+}
+
+read_result mask_watch::check_key(const kafka::message& message, const watched_topic& topic,
+                                  std::uint32_t table) const {
+    for (const std::string_view each : key_names_) {
+        const auto name = each.substr(key_prefix.size());
+        if (std::ranges::count(topic.hidden, name) == 0 || !topic.fields.is_known(name, table) ||
+            topic.fields.is_known(each, table))
+            continue;
+        return std::unexpected(cannot_heal(
+            fmt::format("the hidden field \"{}\" has become part of the key at {}-{}@{}, and key "
+                        "columns are always written; undo that edit, delete the topic, and reset "
+                        "its writer and this sink; or remove the mask",
+                        name, message.topic, message.partition, message.offset)));
+    }
+    return {};
+}
+
 read_result mask_watch::check_row(const kafka::message& message, const record_decoder& decoder) {
     using enum pipeline::topic_shape;
     auto found = topics_.find(message.topic);
@@ -106,16 +135,19 @@ read_result mask_watch::check_row(const kafka::message& message, const record_de
     const bool is_typed = !decoder.types_header().empty() || value.kind == WEIR_STRUCT;
     if (!is_event && !(is_typed && topic.shape == one_table)) return {};
     const auto& row = is_event ? *after : value;
-    list_names(row, names_);
+    names_.clear();
+    add_names(row, names_);
     if (names_.empty()) return {};
     const auto omitted = omitted_columns(decoder.types_header(), row);
     names_.insert(names_.end(), omitted.begin(), omitted.end());
+    if (writes_key_) add_key_names(decoder.original_key());
     const core::field_history::row next{names_, topic.shape == one_table ? 0 : table_in(*source)};
     // Another task may have seen a later row meanwhile.
     if (topic.fields.stored().empty() ||
         (setup_.component->tasks > 1 && topic.fields.has_other_fields(next))) {
         if (auto loaded = load(message, topic.fields); !loaded) return loaded;
     }
+    if (auto checked = check_key(message, topic, next.table); !checked) return checked;
     const auto renamed = is_rewritten_delete(row) ? topic.fields.find_rename(next, topic.hidden)
                                                   : topic.fields.add(next, topic.hidden);
     if (renamed) return std::unexpected(cannot_heal(describe(message, *renamed)));

@@ -1,5 +1,5 @@
-// mask_watch: stops a sink before it writes a field that it hid under another name. Any
-// earlier component or the database may have renamed it. Belongs to the thread of its run.
+// mask_watch: stops a sink before it writes a field that it hid so far, because the field
+// has got another name or has become part of the key. Belongs to the thread of its run.
 #pragma once
 
 #include "connect/kafka/consumer.hpp"
@@ -27,12 +27,17 @@ class mask_watch {
     };
 
     read_result check_row(const kafka::message& message, const record_decoder& decoder);
+    void add_key_names(const weir_value& key);
+    read_result check_key(const kafka::message& message, const watched_topic& topic,
+                          std::uint32_t table) const;
     read_result load(const kafka::message& next, core::field_history& into) const;
 
     const task_setup& setup_;
     bool has_masks_;
+    bool writes_key_;
     std::map<std::string, watched_topic, std::less<>> topics_;
-    std::vector<std::string_view> names_;  // of the current row
+    std::vector<std::string_view> names_;  // of the current row, and key_names_
+    std::vector<std::string> key_names_;   // "key.NAME" for each field of its key
 };
 
 }  // namespace weir::connect::worker

@@ -224,7 +224,7 @@ record_decoder::decoded record_decoder::transformed(const kafka::message& from,
     auto original = value_.reader->to_value(from.value, memory_, schemas_);
     if (!original) return failure(value_, original.error());
     inspect_value(*original);
-    record.key = *key;
+    record.key = original_key_ = *key;
     record.value = original_ = *original;
     const auto unchanged = record;
     auto kept = is_definition_event(from) ? tools_.transform->route(record, memory_)

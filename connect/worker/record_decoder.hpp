@@ -35,6 +35,8 @@ class record_decoder {
     // The value of the last record before the transforms, for mask_watch. Without transforms it is
     // null for change events and the rows of views, whose columns the sink itself compares.
     const weir_value& original() const { return original_; }
+    // Its key before the transforms; null without transforms.
+    const weir_value& original_key() const { return original_key_; }
     // Of the last record; empty if it has none.
     std::string_view types_header() const {
         return types_headers_.empty() ? "" : types_headers_.back().value.value_or("");
@@ -86,6 +88,7 @@ class record_decoder {
     bool announces_reloads_ = false;
     bool has_transformed_change_ = false;
     weir_value original_ = data::make_null();
+    weir_value original_key_ = data::make_null();
     // `auto` without a registry: writes WEIR_FORM_PLAIN and decoded Avro, and reads Weir's own
     // JSON.
     std::unique_ptr<converters::converter> plain_;

@@ -157,7 +157,7 @@ void sink_group::note_change(const kafka::message& message, const weir_record* d
     const bool adds_route = decoded != nullptr && !std::exchange(topic.has_route, true);
     const auto& key_fields = topic.filters.key_fields;
     const bool is_filtered =
-        decoded == nullptr || topic.filters.loses_values ||
+        decoded == nullptr || topic.filters.changes_values ||
         (only_updates_ && (op == 'c' || op == 'r')) ||
         (adds_route && !key_fields.empty() && !is_record_key(key_fields, *decoded));
     const bool adds_filters = is_filtered && !std::exchange(topic.has_filters, true);

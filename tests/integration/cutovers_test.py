@@ -126,12 +126,27 @@ def stateless_sql_gets_a_text_key(sync):
 
 
 @full_scenario
+def log_of_a_topic_that_was_away_during_a_reset_is_not_repeated(sync):
+    def text(*topics):
+        return views(sync) + sync.sink("copy", EVOLVING | {"from": topics, "insert.mode": "insert",
+                                                           "primary.key.mode": "none"})
+    start(sync, text("va", "vb"))
+    sync.expect("select id from vb", 1, 2, 3)
+    sync.reload(text("va"))
+    reset(sync, "copy")
+    sync.reload(text("va", "vb"))
+    sync.source("insert into items values (4, 4)")
+    for table in ("va", "vb"):
+        sync.expect(f"select id from {table}", 1, 2, 3, 4)
+
+
+@full_scenario
 def outdated_clone_is_a_problem(sync):
     start(sync, views(sync) + report(sync, "va"))
     has_factor(sync, 1)
     sync.target("create table clone(like report including all); insert into clone values (9, 9)")
     sync.reload(views(sync) + sync.sink("copy", {"from": ["va"], "table": "clone"}))
-    sync.run_remedy(sync.problem("had other rows than public.report.*weir reset copy"))
+    sync.run_remedy(sync.problem("public.clone had other rows.*weir reset copy"))
     reset(sync, "copy")
     sync.expect("select id from clone", 1, 2, 3)
     sync.until(lambda: not sync.weir.trace("copy"), "no problem")

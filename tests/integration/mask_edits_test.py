@@ -89,6 +89,34 @@ def alias_is_refused_also_after_a_drop_and_in_another_topic(sync):
 
 
 @full_scenario
+def hidden_column_does_not_become_a_key_column(sync):
+    def text(email, group):
+        sql = f'select id, {email} from "{TOPIC}" group by {group}'
+        options = EVOLVING | {"from": ["out"]}
+        step = {"type": "ReplaceField$Value", "exclude": "email"}
+        return (capture(sync) + component("transform", "t", {"sql": sql, "to": "out"}, None) +
+                sync.sink("copy", options | {"table": "users", "field.exclude.list": ["email"]}) +
+                sync.sink("other", options | {"table": "other", "smt": [step]}))
+    sync.source(USERS)
+    sync.weir.write(text("max(email) as email", "id"))
+    sync.weir.start()
+    for table in ("users", "other"):
+        sync.expect(f"select id from {table}", 1, 2, 3)
+    sync.reload(text("email", "id, email"))
+    for name in ("copy", "other"):
+        problem(sync, name, "email.? has become part of the key.*undo that edit")
+    sync.reload(text("max(email) as email", "id"))
+    with sync.client() as client:
+        assert client.delete_topics(["out"]) == {"out": 0}
+    for name in ("t", "copy", "other"):
+        reset(sync, name)
+    sync.source("insert into users values (4, 'n', 'secret4')")
+    for table in ("users", "other"):
+        sync.expect(f"select id from {table}", 1, 2, 3, 4)
+        assert "secret" not in str(sync.target(f"table {table}"))
+
+
+@full_scenario
 def step_of_the_source_stops_the_sinks(sync):
     start(sync, capture(sync) + sinks(sync, TOPIC, mask()))
     rename = {"type": "ReplaceField$Value", "renames": "email:contact"}

@@ -13,6 +13,14 @@ struct output_origins {
 };
 using output_list = std::vector<output_origins>;
 
+// Postgres's limit. Nested stars could otherwise double the list at each level.
+constexpr std::size_t outputs_max = 1664;
+
+bool builds_object(const syntax_node& node) {
+    return node.kind == node_kind::call && !node.names.empty() &&
+           node.names.back().ends_with("_build_object");
+}
+
 bool shows_argument(const syntax_node& node, std::size_t index) {
     constexpr std::string_view functions[] = {"array_agg",
                                               "btrim",
@@ -72,11 +80,17 @@ class origin_finder {
         for (const auto& each : select.outputs) {
             const auto& value = each.value;
             if (value.kind == node_kind::column && value.names.back() == "*") {
-                out.insert(out.end(), from.outputs.begin(), from.outputs.end());
+                if (out.size() < outputs_max)
+                    out.insert(out.end(), from.outputs.begin(), from.outputs.end());
+            } else if (each.name == "_value" && builds_object(value)) {
+                for (std::size_t index = 1; index < value.arguments.size(); index += 2)
+                    out.push_back({value.arguments[index - 1].text,
+                                   shown_columns(value.arguments[index], from)});
             } else {
                 out.push_back({output_name(each), shown_columns(value, from)});
             }
         }
+        out.resize(std::min(out.size(), outputs_max));
         return out;
     }
 
@@ -138,13 +152,13 @@ class origin_finder {
 
 std::vector<std::pair<std::string, std::string>> aliases_of(const select_statement& statement) {
     origin_finder finder;
-    std::vector<std::pair<std::string, std::string>> out;
+    std::set<std::pair<std::string, std::string>> out;
     for (const auto& [name, columns] : finder.of_select(statement)) {
         for (const auto& each : columns) {
-            if (each != name) out.emplace_back(each, name);
+            if (each != name) out.emplace(each, name);
         }
     }
-    return out;
+    return {out.begin(), out.end()};
 }
 
 }  // namespace weir::transforms::sql

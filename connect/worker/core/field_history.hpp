@@ -29,6 +29,8 @@ class field_history {
         std::vector<std::string> lost;   // hidden fields
         std::vector<std::string> added;  // any of them may be the new name
     };
+    // Whether the table's previous row had the field.
+    bool is_known(std::string_view name, std::uint32_t table) const;
     // Whether they differ from those of the table's previous row since the last merge.
     bool has_other_fields(const row& next) const;
     std::optional<rename> find_rename(const row& next, std::span<const std::string> hidden) const;
@@ -41,7 +43,6 @@ class field_history {
         std::optional<std::uint32_t> checksum;  // of all names; not stored
     };
 
-    bool is_known(std::string_view name, std::uint32_t table) const;
     void store();
 
     std::map<std::uint32_t, table_fields> tables_;

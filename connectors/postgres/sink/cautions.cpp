@@ -85,6 +85,15 @@ std::string exposure_of(const outline_change& change, const sink_options& option
     if (options.excluded.empty()) return {};
     for (const auto& hidden : change.before.columns) {
         if (options.writes(topic, hidden.name)) continue;
+        const bool uses_record_key =
+            options.key_fields.empty() &&
+            (options.keys == key_mode::automatic || options.keys == key_mode::record_key);
+        if (uses_record_key && std::ranges::count(change.now.key, hidden.name) >
+                                   std::ranges::count(change.before.key, hidden.name))
+            return "the excluded column " + hidden.name + " has become part of the key of topic " +
+                   std::string(topic) +
+                   ", and key columns are always written; undo that edit, delete the topic, and "
+                   "reset its writer and this sink; or remove the column from field.exclude.list";
         for (const auto& each : change.now.columns) {
             const bool has_numbers =
                 change.before.id == change.now.id && hidden.number != 0 && each.number != 0;

@@ -75,7 +75,7 @@ constexpr sdk::option sink_option_rows[] = {
              "written."},
     {.name = "field.exclude.list",
      .type = WEIR_OPTION_LIST,
-     .text = "Columns not to write, as column or topic:column."},
+     .text = "Columns not to write, as column or topic:column. Key columns are always written."},
     {.name = "types_from_table",
      .type = WEIR_OPTION_BOOLEAN,
      .initial = "false",

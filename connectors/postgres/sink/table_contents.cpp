@@ -5,17 +5,19 @@
 namespace weir::connectors::postgres {
 namespace {
 
-enum class table_access : std::uint8_t { missing, denied, readable };
+enum class table_access : std::uint8_t { missing, denied, view, readable };
 
 database_result<table_access> access_to(sql_session& on, const target_name& table) {
     const auto found = on.query_prepared(
         "SELECT has_table_privilege(c.oid, 'SELECT') AND has_schema_privilege(n.oid, 'USAGE') AND "
-        "NOT row_security_active(c.oid) AND relkind IN ('r', 'p') AS may FROM pg_class c JOIN "
+        "NOT row_security_active(c.oid) AND relkind IN ('r', 'p', 'v') AS may, relkind = 'v' AS "
+        "is_view FROM pg_class c JOIN "
         "pg_namespace n ON n.oid = relnamespace WHERE nspname = $1 AND relname = $2",
         {table.schema, table.table});
     if (!found) return std::unexpected(found.error());
     if (found->empty()) return table_access::missing;
-    return found->front().is_true("may") ? table_access::readable : table_access::denied;
+    if (!found->front().is_true("may")) return table_access::denied;
+    return found->front().is_true("is_view") ? table_access::view : table_access::readable;
 }
 
 }  // namespace
@@ -24,7 +26,7 @@ database_result<bool> has_rows(sql_session& on, const target_name& table,
                                const std::string& prelude) {
     const auto access = access_to(on, table);
     if (!access) return std::unexpected(access.error());
-    if (*access != table_access::readable) return *access == table_access::denied;
+    if (*access != table_access::readable) return *access != table_access::missing;
     const auto rows = on.query(prelude + "SELECT FROM " + table.quoted() + " LIMIT 1");
     if (!rows) return std::unexpected(rows.error());
     return !rows->empty();
@@ -35,10 +37,10 @@ database_result<bool> have_same_rows(sql_session& on, const std::array<target_na
     for (const auto& each : tables) {
         auto table = read_target_table(on, each);
         if (!table) return std::unexpected(table.error());
-        if (!*table || !(*table)->is_table) return true;
+        if (!*table) return false;
         const auto access = access_to(on, each);
         if (!access) return std::unexpected(access.error());
-        if (*access != table_access::readable) return false;
+        if (*access == table_access::denied) return false;
         found.push_back(std::move(**table));
     }
     std::vector<std::string> shared;

@@ -6,12 +6,13 @@
 
 namespace weir::connectors::postgres {
 
-// True also for a table that the role may not read. `prelude` is SQL that runs first.
+// True also for a view, and for a table that the role may not read. `prelude` is SQL that runs
+// first.
 database_result<bool> has_rows(sql_session& on, const target_name& table,
                                const std::string& prelude = {});
 
-// Whether the tables have the same values in the columns that both have. Scans both. False if one
-// may not be read; true if one is a view, which may stand for the renamed table.
+// Whether the tables or views have the same values in the columns that both have. Scans both. False
+// if one may not be read.
 database_result<bool> have_same_rows(sql_session& on, const std::array<target_name, 2>& tables);
 
 }  // namespace weir::connectors::postgres

@@ -1,6 +1,7 @@
 #include "connectors/postgres/sink/table_notes.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 #include "base/text/glob.hpp"
 #include "base/time/clock.hpp"
@@ -83,6 +84,7 @@ table_note table_note::from_json(const std::string& text) {
     out.origin = from["origin"].string();
     out.is_reloading = from["reloading"].is_true();
     out.has_types = from["types"].is_true();
+    out.had_other_rows = from["other_rows"].is_true();
     out.was_left = from["left"].is_true();
     out.former_sink = from["former_sink"].string();
     out.difference = from["difference"].string();
@@ -116,6 +118,7 @@ std::string table_note::json() const {
         out.set("skipped_columns", base::json::value::array_of(std::vector(skipped_columns.begin(),
                                                                            skipped_columns.end())));
     if (has_types) out.set("types", true);
+    if (had_other_rows) out.set("other_rows", true);
     if (was_left) out.set("left", true);
     if (!former_sink.empty()) out.set("former_sink", former_sink);
     if (!difference.empty()) out.set("difference", difference);
@@ -143,6 +146,11 @@ std::string skipped_data(const stored_table& feed, const table_note& note,
                          const sink_options& options) {
     const auto table = "table " + feed.target.text();
     const auto reset = "run `weir reset " + options.name + "`";
+    if (note.had_other_rows)
+        return table +
+               " had other rows than the sink's former table; unless some are of another writer or "
+               "still needed, run: DELETE FROM " +
+               feed.target.quoted() + "; then " + reset;
     if (!note.difference.empty()) return note.difference + "then " + reset;
     if (note.has_missed_changes)
         return table + " lacks the changes that the sink wrote to another table meanwhile; " +
@@ -287,11 +295,13 @@ database_result<void> table_notes::move_to(noted_table& table, const target_name
     if (stays->empty() && !note.left_tables.contains(target.text())) return {};
     if (!stays->empty())
         note.left_tables[table.stored.target.text()] =
-            note.has_missed_changes || !note.flaw.empty() || !note.difference.empty();
+            note.has_missed_changes || !note.flaw.empty() || !note.difference.empty() ||
+            note.had_other_rows;
     const auto known = note.left_tables.extract(target.text());
     note.has_missed_changes = known && known.mapped();
     if (known) mend(table);
     if (known) note.difference.clear();
+    if (known) note.had_other_rows = false;
     if (known || note.is_reset) return {};
     return compare_tables(table, target);
 }
@@ -308,11 +318,7 @@ database_result<void> table_notes::compare_tables(noted_table& table, const targ
     if (is_compared || !*filled) return {};
     const auto is_clone = have_same_rows(database_.session(), {former, target});
     if (!is_clone) return std::unexpected(is_clone.error());
-    if (*is_clone) return {};
-    note_difference(table, "table " + target.text() + " had other rows than " + former.text() +
-                               " when `table` was changed; unless some are of another writer or "
-                               "still needed, run: DELETE FROM " +
-                               target.quoted() + "; ");
+    table.note.had_other_rows |= !*is_clone;
     return {};
 }
 
@@ -328,7 +334,7 @@ database_result<void> table_notes::watch_former_rows(noted_table& table) {
         const auto& other = each.second;
         return other.has_left && other.note.has_rows && other.stored.target == table.stored.target;
     });
-    // Whether such a sink is gone or is a shard shows only later.
+    // Another sink may have left rows too. check_writers() ends the watch if one is running.
     const auto& writers = table.note.other_writers;
     const bool follows_sink = !has_predecessor && has_begun_topic_ && writers && !writers->empty();
     if (!has_predecessor && !follows_sink) return {};
@@ -375,8 +381,8 @@ void table_notes::check_writers(noted_table& table) {
                             "`weir reset " +
                             options_.name + "`");
     }
-    const auto former = now.find(table.note.former_sink);
-    if (former != now.end() && former->second == runs_beside) forget_former_rows(table);
+    const bool has_shard = std::ranges::count(std::views::values(now), runs_beside) > 0;
+    if (has_shard && !table.note.former_sink.empty()) forget_former_rows(table);
     table.note.other_writers = std::move(now);
     note_change(table);
 }
@@ -527,7 +533,7 @@ void table_notes::skip_column(noted_table& table, const std::string& name) {
 void table_notes::start_anew(noted_table& table) {
     auto& note = table.note;
     note.is_written = note.has_skipped_delete = note.has_skipped_reload = false;
-    note.has_former_rows = note.has_missed_changes = false;
+    note.has_former_rows = note.has_missed_changes = note.had_other_rows = false;
     note.former_before_xid = 0;
     outdate_left_tables(table);
     std::erase_if(note.skipped_columns,

@@ -37,6 +37,7 @@ struct table_note {
     std::string origin = {};       // identifies the writer without its names; empty: not known
     bool is_reloading = false;     // the flaw ends if the running load finishes
     bool has_types = false;        // the feed has had a record with typed columns
+    bool had_other_rows = false;   // than the table that the option `table` named before
     bool was_left = false;         // `from` has lacked the topic since the feed last ran
     std::string difference = {};   // see table_notes::note_difference()
     std::string former_sink = {};  // the former rows are of this sink, not of a topic in `from`

@@ -163,15 +163,14 @@ bool is_rounding(std::uint32_t item) {
     return item == rounded_decimals || item == rounded_times;
 }
 
-void add_roundings(const relation& table, const value_options& values, table_form& into) {
-    const auto has_type = [&](oid type) {
-        return std::ranges::count(table.columns, type, &column::type) > 0;
-    };
-    if (into.is_exact) return;
-    if (values.decimal == decimal_mode::as_double && has_type(oids::numeric))
-        into.hidden.push_back(rounded_decimals);
-    if (values.time == time_mode::connect && (has_type(oids::timestamp) || has_type(oids::time)))
-        into.hidden.push_back(rounded_times);
+// 0 if the options round no value of the column.
+std::uint32_t rounding_of(const column& field, const value_options& values) {
+    constexpr oid numeric_array = 1231;
+    const bool is_decimal = field.type == oids::numeric || field.type == numeric_array;
+    if (is_decimal && values.decimal == decimal_mode::as_double) return rounded_decimals;
+    const bool is_time = field.type == oids::timestamp || field.type == oids::time;
+    const bool has_microseconds = field.modifier < 0 || field.modifier > 3;
+    return is_time && has_microseconds && values.time == time_mode::connect ? rounded_times : 0;
 }
 
 std::uint32_t hidden_by_step(const std::string& omission) {
@@ -220,7 +219,7 @@ std::string flaw_of_table(const source_settings& settings, const stored_position
         if ((each & step_bit) != 0)
             return "the topic of " + name +
                    " lacks values or changes that a former step of `smt` has left out";
-        if (is_rounding(each) && !now.is_exact)
+        if (is_rounding(each) && is_edited && !now.is_exact)
             return "the earlier records of " + name + " have values that a former " +
                    (each == rounded_times ? "time.precision.mode" : "decimal.handling.mode") +
                    " has rounded";
@@ -258,10 +257,13 @@ record_forms forms_of(const source_settings& settings, const opened_stream& open
         for (const auto& each : of.columns) {
             const bool is_excluded = !events.columns.captures(of, each);
             const auto* change = is_excluded ? nullptr : events.columns.change_of(of, each);
-            if (is_excluded || change != nullptr)
+            const auto rounding = into.is_exact ? 0 : rounding_of(each, events.values);
+            if (is_excluded || change != nullptr) {
                 into.hidden.push_back(hidden_by_rule(each, change));
+            } else if (rounding != 0 && !still_hides(into, rounding)) {
+                into.hidden.push_back(rounding);
+            }
         }
-        add_roundings(of, events.values, into);
         const auto steps = all_steps.of_topic(topic_of(of, events));
         for (const auto& each : steps.omissions)
             into.hidden.push_back(hidden_by_step(each));

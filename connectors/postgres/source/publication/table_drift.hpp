@@ -48,7 +48,7 @@ struct publication_history {
 };
 // Whether inserts, updates or deletes that are published now may have been left out in between.
 bool missed_operations(const publication_history& history);
-// Whether deletes are certain to be among them.
+// Whether the earlier publication left out deletes, and the present one does not.
 bool missed_deletes(const publication_history& history);
 
 }  // namespace weir::connectors::postgres

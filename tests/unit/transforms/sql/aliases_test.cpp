@@ -31,6 +31,14 @@ TEST(aliases_of, follow_inner_selects_to_the_outputs) {
     EXPECT_EQ(aliases("SELECT (SELECT a) AS x, y FROM t, LATERAL (SELECT b) q(y)"), "a>x b>y ");
     EXPECT_EQ(aliases("SELECT a, b FROM t UNION ALL SELECT a, c FROM u"), "c>b ");
     EXPECT_EQ(aliases("SELECT to_jsonb(t) AS x, to_jsonb(t) - 'a' AS y FROM t"), "*>x ");
+    EXPECT_EQ(aliases("SELECT jsonb_build_object('a', a, 'x', b) AS _value FROM t"), "b>x ");
+}
+
+TEST(aliases_of, need_little_memory_for_nested_stars) {
+    std::string sql = "SELECT a AS b FROM t";
+    for (int level = 0; level < 40; ++level)
+        sql.insert(0, "SELECT *, * FROM (").append(") q");
+    EXPECT_EQ(aliases(sql), "a>b ");
 }
 
 }  // namespace
