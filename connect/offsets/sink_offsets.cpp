@@ -7,11 +7,9 @@
 #include "connect/data/value.hpp"
 #include "connect/kafka/group_consumer.hpp"
 #include "connect/kafka/offsets.hpp"
-#include "connect/sdk/host_settings.hpp"
 #include "connect/worker/core/commit_mark.hpp"
 #include "connect/worker/group_offsets.hpp"
 #include "connect/worker/sink_origin.hpp"
-#include "connect/worker/topic_patterns.hpp"
 
 namespace weir::connect::offsets {
 namespace {
@@ -92,13 +90,8 @@ result<std::string> fit_to_partitions(const access& to, kafka::consumer& client,
 result<void> move_destination(const access& to, const offset_list& wanted) {
     if (is_transform(to)) return {};
     std::vector<weir_partition> partitions;
-    // In `weir reset`, the connector's hook has dealt with the topics that have left `from`.
-    const bool has_run_hook = to.component().settings.find(sdk::reset_setting) != nullptr &&
-                              worker::sink_table(*to.setup().connector).reset != nullptr;
-    for (const auto& each : wanted) {
-        if (has_run_hook && !worker::is_subscribed(each.topic, to.component())) continue;
+    for (const auto& each : wanted)
         partitions.push_back({data::text_of(each.topic), each.partition, 0, each.offset});
-    }
     const auto call = worker::call_set_offsets(to.setup(), partitions);
     if (!call.is_ok()) return connector_failure(to, call);
     return {};

@@ -214,10 +214,7 @@ std::string check_field(const component& sink, const topic_field& field,
     if (lost == hidden.end()) return {};
     // A whole row keeps the names of its columns.
     if (field.name == "_value" && column == "*") return {};
-    const auto hides_keys = [](const auto& step) {
-        return hides_values(step) && step.type.ends_with("$Key");
-    };
-    if (field.name == "_key" && std::ranges::any_of(sink.smt, hides_keys)) return {};
+    if (field.name == "_key" && hides_key_field(sink, *lost)) return {};
     // These outputs are no fields of the value, so its mask misses them.
     constexpr std::string_view parts[] = {"_headers", "_key", "_topic", "_value"};
     const bool is_field = std::ranges::count(parts, field.name) == 0;

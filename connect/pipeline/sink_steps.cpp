@@ -48,14 +48,22 @@ bool has_field_masks(const component& sink) {
                                                  !list_of(sink, "field.include.list").empty());
 }
 
-bool writes_input_key(const component& sink) {
-    const auto sets_key = [](const data::transform_step& step) {
-        return step.type.ends_with("ValueToKey") ||
-               (hides_values(step) && step.type.ends_with("$Key"));
-    };
-    const auto mode = sink.settings.text("primary.key.mode");
-    return sink.type == "postgres" && mode != "none" && mode != "kafka" && mode != "record_value" &&
-           list_of(sink, "primary.key.fields").empty() && std::ranges::none_of(sink.smt, sets_key);
+bool writes_input_key(const component& sink, bool is_of_view) {
+    const auto sets_key = [](const auto& step) { return step.type.ends_with("ValueToKey"); };
+    if (sink.type != "postgres" || !list_of(sink, "primary.key.fields").empty() ||
+        std::ranges::any_of(sink.smt, sets_key))
+        return false;
+    const auto keys = sink.settings.text("primary.key.mode");
+    if (keys == "record_key") return true;
+    if (keys == "none" || keys == "kafka" || keys == "record_value") return false;
+    const auto inserts = sink.settings.text("insert.mode");
+    return is_of_view || inserts == "upsert" || inserts == "update";
+}
+
+bool hides_key_field(const component& sink, std::string_view name) {
+    return std::ranges::any_of(sink.smt, [&](const data::transform_step& step) {
+        return step.type.ends_with("$Key") && std::ranges::count(hidden_fields(step), name) > 0;
+    });
 }
 
 std::vector<std::string> excluded_fields_in(const component& sink, const std::string& topic) {

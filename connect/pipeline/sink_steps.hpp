@@ -18,8 +18,10 @@ sink_filters filters_of(const component& sink, std::string_view topic = {});
 
 // Whether it is a sink that masks or leaves out fields.
 bool has_field_masks(const component& sink);
-// Whether it is a Postgres sink that takes its key columns from the unchanged key of a record.
-bool writes_input_key(const component& sink);
+// Whether it is a Postgres sink that writes all fields of a record's key as columns.
+bool writes_input_key(const component& sink, bool is_of_view);
+// Whether a step masks or excludes this field of the key.
+bool hides_key_field(const component& sink, std::string_view name);
 // The items of field.exclude.list that may apply to this input.
 std::vector<std::string> excluded_fields_in(const component& sink, const std::string& topic);
 // The fields of the topic's rows that the sink hides. Empty if the sink writes only listed fields,

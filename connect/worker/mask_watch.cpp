@@ -62,9 +62,7 @@ std::string describe(const kafka::message& at, const core::field_history::rename
 }  // namespace
 
 mask_watch::mask_watch(const task_setup& setup)
-    : setup_(setup),
-      has_masks_(pipeline::has_field_masks(*setup.component)),
-      writes_key_(pipeline::writes_input_key(*setup.component)) {
+    : setup_(setup), has_masks_(pipeline::has_field_masks(*setup.component)) {
     setup.history->topic_fields.clear();
 }
 
@@ -97,6 +95,8 @@ void mask_watch::add_key_names(const weir_value& key) {
         auto& name = names_[row_count + index];
         name = key_names_[index].assign(key_prefix).append(name);
     }
+    // A history that has this last name has all those of the key.
+    names_.push_back(key_prefix);
 }
 
 read_result mask_watch::check_key(const kafka::message& message, const watched_topic& topic,
@@ -105,6 +105,9 @@ read_result mask_watch::check_key(const kafka::message& message, const watched_t
         const auto name = each.substr(key_prefix.size());
         if (std::ranges::count(topic.hidden, name) == 0 || !topic.fields.is_known(name, table) ||
             topic.fields.is_known(each, table))
+            continue;
+        if (!topic.fields.is_known(key_prefix, table) ||
+            pipeline::hides_key_field(*setup_.component, name))
             continue;
         return std::unexpected(cannot_heal(
             fmt::format("the hidden field \"{}\" has become part of the key at {}-{}@{}, and key "
@@ -123,6 +126,10 @@ read_result mask_watch::check_row(const kafka::message& message, const record_de
         watched_topic added{.hidden = pipeline::hidden_inputs(*setup_.component, name)};
         const auto& ask = setup_.options->shape_of;
         if (ask) added.shape = ask(name);
+        const auto role = data::role_in(decoder.types_header());
+        added.writes_key =
+            !setup_.component->smt.empty() &&
+            pipeline::writes_input_key(*setup_.component, role && data::is_view_role(*role));
         found = topics_.emplace(name, std::move(added)).first;
     }
     auto& [name, topic] = *found;
@@ -140,7 +147,8 @@ read_result mask_watch::check_row(const kafka::message& message, const record_de
     if (names_.empty()) return {};
     const auto omitted = omitted_columns(decoder.types_header(), row);
     names_.insert(names_.end(), omitted.begin(), omitted.end());
-    if (writes_key_) add_key_names(decoder.original_key());
+    key_names_.clear();
+    if (topic.writes_key) add_key_names(decoder.original_key());
     const core::field_history::row next{names_, topic.shape == one_table ? 0 : table_in(*source)};
     // Another task may have seen a later row meanwhile.
     if (topic.fields.stored().empty() ||

@@ -23,6 +23,7 @@ class mask_watch {
     struct watched_topic {
         std::vector<std::string> hidden;
         pipeline::topic_shape shape = pipeline::topic_shape::unknown;
+        bool writes_key = false;
         core::field_history fields = {};
     };
 
@@ -34,7 +35,6 @@ class mask_watch {
 
     const task_setup& setup_;
     bool has_masks_;
-    bool writes_key_;
     std::map<std::string, watched_topic, std::less<>> topics_;
     std::vector<std::string_view> names_;  // of the current row, and key_names_
     std::vector<std::string> key_names_;   // "key.NAME" for each field of its key

@@ -126,18 +126,14 @@ def stateless_sql_gets_a_text_key(sync):
 
 
 @full_scenario
-def log_of_a_topic_that_was_away_during_a_reset_is_not_repeated(sync):
+def reset_says_that_a_topic_that_returns_is_appended_again(sync):
     def text(*topics):
         return views(sync) + sync.sink("copy", EVOLVING | {"from": topics, "insert.mode": "insert",
                                                            "primary.key.mode": "none"})
     start(sync, text("va", "vb"))
     sync.expect("select id from vb", 1, 2, 3)
     sync.reload(text("va"))
-    reset(sync, "copy")
-    sync.reload(text("va", "vb"))
-    sync.source("insert into items values (4, 4)")
-    for table in ("va", "vb"):
-        sync.expect(f"select id from {table}", 1, 2, 3, 4)
+    assert "if vb returns to `from`, table public.vb gets its records again" in reset(sync, "copy")
 
 
 @full_scenario

@@ -201,6 +201,11 @@ void report_reset(const sdk::change& change, sql_session& on, const sink_state& 
         const auto subject = *rows + " of table " + table.name.text();
         if (table.is == abandoned) {
             report_unfed(change, table, "delete those rows first");
+            if (table.is_copy || table.left_topics.empty()) continue;
+            change.report(WEIR_EFFECT_LEFTOVER,
+                          "if " + table.left_topics.front() + " returns to `from`, table " +
+                              table.name.text() + " gets its records again",
+                          "empty the table before that");
         } else if (table.is == emptied) {
             change.report(WEIR_EFFECT_LOSS,
                           subject +
@@ -328,14 +333,7 @@ database_result<void> forget_progress(sql_session& on, const sink_options& optio
     const auto own_rows = [&](std::string_view table) {
         return state_table(options, table) + " WHERE sink = " + connection::literal(options.name);
     };
-    auto offsets = own_rows("offsets");
-    // If such a topic returns to `from`, its records must not be appended again.
-    for (const auto& [name, table] : state.tables) {
-        if (table.is != written_table::fate::abandoned || table.is_copy) continue;
-        for (const auto& each : table.left_topics)
-            offsets += " AND topic <> " + connection::literal(each);
-    }
-    auto sql = "DELETE FROM " + offsets + "; UPDATE " + state_table(options, "sinks") +
+    auto sql = "DELETE FROM " + own_rows("offsets") + "; UPDATE " + state_table(options, "sinks") +
                " SET state = 'loading' WHERE sink = " + connection::literal(options.name);
     if (state.has_notes) sql += "; DELETE FROM " + own_rows("notes");
     for (const auto& each : state.notes) {

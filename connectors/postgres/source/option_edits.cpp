@@ -257,12 +257,10 @@ record_forms forms_of(const source_settings& settings, const opened_stream& open
         for (const auto& each : of.columns) {
             const bool is_excluded = !events.columns.captures(of, each);
             const auto* change = is_excluded ? nullptr : events.columns.change_of(of, each);
-            const auto rounding = into.is_exact ? 0 : rounding_of(each, events.values);
-            if (is_excluded || change != nullptr) {
+            if (is_excluded || change != nullptr)
                 into.hidden.push_back(hidden_by_rule(each, change));
-            } else if (rounding != 0 && !still_hides(into, rounding)) {
-                into.hidden.push_back(rounding);
-            }
+            const auto rounding = into.is_exact ? 0 : rounding_of(each, events.values);
+            if (rounding != 0 && !still_hides(into, rounding)) into.hidden.push_back(rounding);
         }
         const auto steps = all_steps.of_topic(topic_of(of, events));
         for (const auto& each : steps.omissions)
