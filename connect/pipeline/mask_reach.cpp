@@ -169,30 +169,48 @@ std::vector<hidden_field> all_hidden_fields(const component& of) {
 }
 
 constexpr char missed_mark = '!';
+constexpr char unused_mark = '~';
+constexpr char input_mark = '<';
+
+std::string checksum_of(const std::string& text) {
+    return fmt::format("{:08x}", base::crc32c(base::as_bytes(text)));
+}
+
+bool is_unused(const topic_mask& mask, const component& of) {
+    const auto is_read = [&](const std::string& pattern) {
+        return std::ranges::any_of(
+            of.from, [&](const auto& input) { return patterns_meet(input, pattern); });
+    };
+    return of.kind == component_kind::sink && !mask.is_filter && !mask.follows_router &&
+           std::ranges::none_of(mask.patterns, is_read);
+}
 
 struct mask_state {
     std::string checksum;
     std::string cause;          // why it misses its data; empty if it does not
+    std::string unused = {};    // the same if it names none of the sink's topics
     bool is_uncertain = false;  // no reason to refuse a new mask
 };
 
 std::vector<mask_state> mask_states(const component& of) {
-    const auto checksum = [](const std::string& text) {
-        return fmt::format("{:08x}", base::crc32c(base::as_bytes(text)));
-    };
     std::vector<mask_state> out;
     for (const auto& each : masks_of(of)) {
         const auto cause =
             fmt::format("{} would match its topics only {}", each.subject,
                         each.is_diverted ? "before the router" : "if they had another prefix");
-        out.push_back(
-            {checksum(each.identity), is_lifted(each, topics_of(of)) ? cause : "", each.is_filter});
+        out.push_back({.checksum = checksum_of(each.identity),
+                       .cause = is_lifted(each, topics_of(of)) ? cause : "",
+                       .unused = is_unused(each, of)
+                                     ? each.subject + " matches no topic of the new `from`"
+                                     : "",
+                       .is_uncertain = each.is_filter});
     }
     for (const auto& each : all_hidden_fields(of)) {
         const bool has_other_name = is_renamed(of, each);
         const auto cause = fmt::format("a step renames or moves \"{}\" before its mask", each.name);
-        out.push_back({checksum(std::string(each.name)),
-                       has_other_name || is_moved(of, each) ? cause : "", !has_other_name});
+        out.push_back({.checksum = checksum_of(std::string(each.name)),
+                       .cause = has_other_name || is_moved(of, each) ? cause : "",
+                       .is_uncertain = !has_other_name});
     }
     return out;
 }
@@ -203,20 +221,34 @@ std::vector<std::string> list_masks(const component& of) {
     std::vector<std::string> out;
     for (const auto& each : mask_states(of)) {
         out.push_back(each.cause.empty() ? each.checksum : missed_mark + each.checksum);
+        if (!each.unused.empty()) out.push_back(unused_mark + each.checksum);
     }
+    if (out.empty()) return out;
+    for (const auto& each : of.from)
+        out.push_back(input_mark + each);
     return out;
 }
 
 std::string check_masks(const std::vector<std::string>& listed, const component& now) {
+    const auto is_listed = [&](const std::string& text) {
+        return std::ranges::count(listed, text) > 0;
+    };
+    // A new input may have the data of the topic that it replaces.
+    const bool has_new_input = std::ranges::any_of(now.from, [&](const std::string& input) {
+        return std::ranges::none_of(listed, [&](const std::string& each) {
+            return each.starts_with(input_mark) && patterns_meet(each.substr(1), input);
+        });
+    });
     for (const auto& each : mask_states(now)) {
-        if (each.cause.empty()) continue;
-        const auto is_listed = [&](const std::string& text) {
-            return std::ranges::count(listed, text) > 0;
-        };
-        if (!is_listed(each.checksum) &&
-            (each.is_uncertain || is_listed(missed_mark + each.checksum)))
-            continue;
-        return each.cause +
+        const bool was_reached = is_listed(each.checksum);
+        const bool is_new_miss =
+            was_reached || !(each.is_uncertain || is_listed(missed_mark + each.checksum));
+        auto cause = is_new_miss ? each.cause : "";
+        if (cause.empty() && has_new_input && was_reached &&
+            !is_listed(unused_mark + each.checksum))
+            cause = each.unused;
+        if (cause.empty()) continue;
+        return cause +
                ", so data that should be left out would be written; change the mask or filter, or "
                "remove it";
     }

@@ -6,8 +6,8 @@
 
 namespace weir::connect::pipeline {
 
-// Checksums of its masks and topic filters, with "!" before those that miss their data already.
-// Workers store them.
+// Checksums of its masks and topic filters, followed by its inputs. A mark before a checksum says
+// that the mask misses its data already, or names none of the inputs. Workers store the list.
 std::vector<std::string> list_masks(const component& of);
 
 // Why `now` may not run after a definition with the listed masks; empty if it may. A mask that is

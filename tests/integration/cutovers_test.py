@@ -188,18 +188,44 @@ def rows_in_place_of_events_are_a_problem(sync):
     sync.until(lambda: not sync.weir.trace("copy"), "no problem")
 
 
+def other_type_is_a_problem(sync, columns, value):
+    def text(column):
+        return (capture(sync) + transform("v", f"id, {column} as at", "group by id") +
+                sync.sink("copy", {"from": ["v"], "table": "report", "schema.evolution": "basic"}))
+    start(sync, text(columns[0]))
+    sync.expect("select id from report", 1, 2, 3)
+    sync.reload(text(columns[1]))
+    sync.run_remedy(sync.problem("rounds or alters its new values"))
+    reset(sync, "copy")
+    sync.expect("select at::text from report where id = 1", value)
+    sync.until(lambda: not sync.weir.trace("copy"), "no problem")
+
+
 @full_scenario
 def finer_type_is_a_problem(sync):
-    def text(time):
-        return (capture(sync) + transform("v", f"id, max(at){time} as at", "group by id") +
-                report(sync, "v"))
-    start(sync, text("::date"))
-    sync.expect("select id from report", 1, 2, 3)
-    sync.reload(text(""))
-    sync.run_remedy(sync.problem("rounds its new values"))
-    reset(sync, "copy")
-    sync.expect("select distinct at::text from report", "2024-01-01 07:00:00")
-    sync.until(lambda: not sync.weir.trace("copy"), "no problem")
+    other_type_is_a_problem(sync, ("max(at)::date", "max(at)"), "2024-01-01 07:00:00")
+
+
+@full_scenario
+def text_in_place_of_a_number_is_a_problem(sync):
+    other_type_is_a_problem(sync, ("max(n)", "'00' || max(n)"), "001")
+
+
+@full_scenario
+def skipped_truncate_is_a_problem_once_truncates_apply(sync):
+    def text(skipped, applies):
+        return (capture(sync, **{"skipped.operations": skipped}) +
+                sync.sink("copy", EVOLVING | {"truncate.enabled": applies}))
+    start(sync, text("none", True))
+    sync.expect("select id from items", 1, 2, 3)
+    for row, name, edited in ((4, "copy", text("none", False)), (5, "shop", text("t", True))):
+        sync.reload(edited)
+        sync.source(f"truncate items; insert into items values ({row})")
+        sync.expect(f"select id from items where id = {row}", row)
+        sync.reload(text("none", True))
+        problem(sync, name, f"(truncate|left out).*weir reset {name}")
+        reset(sync, name)
+        sync.expect("select id from items", row)
 
 
 @full_scenario

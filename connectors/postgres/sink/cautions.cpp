@@ -119,11 +119,16 @@ std::vector<std::string> roundings_of(const outline_change& change, const target
         const auto index = table.index_of(each.name);
         if (earlier == nullptr || earlier->type == each.type || !index) continue;
         const auto& column = table.columns[*index];
-        if (!rounds(column, each.type)) continue;
-        out.push_back("column " + each.name + " of table " + table.name.text() + " has the type " +
-                      column.declared_type + ", which rounds its new values; run: ALTER TABLE " +
-                      table.name.quoted() + " ALTER COLUMN " + column.quoted + " TYPE " +
-                      each.type + "; ");
+        // Without `exact`, a mode of the source may write the same values as text.
+        const bool is_text = each.type == "text" && (change.now.is_view || change.now.is_exact);
+        const bool parses_text =
+            is_text && (column.family == type_family::number ||
+                        column.family == type_family::decimal || may_round(column));
+        if (!parses_text && !rounds(column, each.type)) continue;
+        out.push_back(
+            "column " + each.name + " of table " + table.name.text() + " has the type " +
+            column.declared_type + ", which rounds or alters its new values; run: ALTER TABLE " +
+            table.name.quoted() + " ALTER COLUMN " + column.quoted + " TYPE " + each.type + "; ");
     }
     return out;
 }

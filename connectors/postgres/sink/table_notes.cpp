@@ -85,6 +85,7 @@ table_note table_note::from_json(const std::string& text) {
     out.is_reloading = from["reloading"].is_true();
     out.has_types = from["types"].is_true();
     out.had_other_rows = from["other_rows"].is_true();
+    out.has_skipped_truncate = from["skipped_truncate"].is_true();
     out.was_left = from["left"].is_true();
     out.former_sink = from["former_sink"].string();
     out.difference = from["difference"].string();
@@ -119,6 +120,7 @@ std::string table_note::json() const {
                                                                            skipped_columns.end())));
     if (has_types) out.set("types", true);
     if (had_other_rows) out.set("other_rows", true);
+    if (has_skipped_truncate) out.set("skipped_truncate", true);
     if (was_left) out.set("left", true);
     if (!former_sink.empty()) out.set("former_sink", former_sink);
     if (!difference.empty()) out.set("difference", difference);
@@ -183,6 +185,10 @@ std::string skipped_data(const stored_table& feed, const table_note& note,
                ". If the sink unwraps events or merges tables, first delete the topics and reset "
                "their source";
     }
+    if (note.has_skipped_truncate && options.truncates)
+        return table +
+               " keeps the rows of a truncate that was skipped with truncate.enabled = false; " +
+               reset;
     if (note.has_skipped_delete && options.deletes)
         return table + " keeps rows whose deletes were skipped with delete.enabled = false; " +
                reset;
@@ -534,6 +540,7 @@ void table_notes::start_anew(noted_table& table) {
     auto& note = table.note;
     note.is_written = note.has_skipped_delete = note.has_skipped_reload = false;
     note.has_former_rows = note.has_missed_changes = note.had_other_rows = false;
+    note.has_skipped_truncate = false;
     note.former_before_xid = 0;
     outdate_left_tables(table);
     std::erase_if(note.skipped_columns,

@@ -25,9 +25,10 @@ struct table_note {
     bool has_several_writers = false;
     // What the sink has not applied. Only emptying the table makes up for it.
     bool has_skipped_delete = false;
-    bool has_skipped_reload = false;  // a truncate before a new snapshot
-    bool has_former_rows = false;     // from a topic that has left `from`
-    bool has_missed_changes = false;  // while the option `table` named another one
+    bool has_skipped_reload = false;    // a truncate before a new snapshot
+    bool has_skipped_truncate = false;  // any other one
+    bool has_former_rows = false;       // from a topic that has left `from`
+    bool has_missed_changes = false;    // while the option `table` named another one
     std::set<std::string> skipped_columns = {};
     // The tables that the feed wrote earlier; true: the table has missed a change.
     std::map<std::string, bool> left_tables = {};

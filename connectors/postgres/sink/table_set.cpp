@@ -402,8 +402,9 @@ database_result<void> table_set::truncate(table_feed& feed, const weir_record& r
     }
     // A new snapshot brings the rows again, so the sink can continue where it must not delete.
     if (!options_.truncates || (is_shared(feed) && noted.is_copy && is_reload)) {
-        if (noted.is_copy && noted.note.is_written && is_reload)
-            notes_.set(noted, &table_note::has_skipped_reload);
+        if (noted.is_copy && noted.note.is_written)
+            notes_.set(noted, is_reload ? &table_note::has_skipped_reload
+                                        : &table_note::has_skipped_truncate);
         return {};
     }
     if (is_shared(feed))

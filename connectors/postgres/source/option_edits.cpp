@@ -155,22 +155,30 @@ std::uint32_t options_checksum(const source_settings& settings, const event_opti
 // The items of table_form::hidden; see slot/FORMAT.md.
 constexpr std::uint32_t column_bits = 0xffff;
 constexpr std::uint32_t step_bit = 0x8000;
-// No column has these numbers.
-constexpr std::uint32_t rounded_decimals = 0x7fff;
-constexpr std::uint32_t rounded_times = 0x7ffe;
+
+// The options that may round values. Their items count down from a number that no column has.
+constexpr std::string_view rounding_options[] = {"decimal.handling.mode", "time.precision.mode",
+                                                 "interval.handling.mode", "money.fraction.digits"};
+constexpr std::uint32_t first_rounding = 0x7fff;
 
 bool is_rounding(std::uint32_t item) {
-    return item == rounded_decimals || item == rounded_times;
+    return item <= first_rounding && first_rounding - item < std::size(rounding_options);
 }
 
 // 0 if the options round no value of the column.
 std::uint32_t rounding_of(const column& field, const value_options& values) {
     constexpr oid numeric_array = 1231;
     const bool is_decimal = field.type == oids::numeric || field.type == numeric_array;
-    if (is_decimal && values.decimal == decimal_mode::as_double) return rounded_decimals;
     const bool is_time = field.type == oids::timestamp || field.type == oids::time;
     const bool has_microseconds = field.modifier < 0 || field.modifier > 3;
-    return is_time && has_microseconds && values.time == time_mode::connect ? rounded_times : 0;
+    const bool rounds[] = {
+        is_decimal && values.decimal == decimal_mode::as_double,
+        is_time && has_microseconds && values.time == time_mode::connect,
+        field.type == oids::interval && values.interval == interval_mode::numeric,
+        field.type == oids::money && values.money_fraction_digits < 2};
+    static_assert(std::size(rounds) == std::size(rounding_options));
+    const auto index = static_cast<std::uint32_t>(std::ranges::find(rounds, true) - rounds);
+    return index < std::size(rounds) ? first_rounding - index : 0;
 }
 
 std::uint32_t hidden_by_step(const std::string& omission) {
@@ -221,8 +229,7 @@ std::string flaw_of_table(const source_settings& settings, const stored_position
                    " lacks values or changes that a former step of `smt` has left out";
         if (is_rounding(each) && is_edited && !now.is_exact)
             return "the earlier records of " + name + " have values that a former " +
-                   (each == rounded_times ? "time.precision.mode" : "decimal.handling.mode") +
-                   " has rounded";
+                   std::string(rounding_options[first_rounding - each]) + " has rounded";
         if (is_edited && !now.is_exact)
             return "the earlier records of " + name +
                    " lack values that a column rule has hidden, or have hidden them in another way";
@@ -248,6 +255,7 @@ record_forms forms_of(const source_settings& settings, const opened_stream& open
                          .is_exact = events.format == event_format::exact};
     for (const char each : events.skipped)
         common.skipped |= operation_bit(each);
+    if (events.format == event_format::flat) common.skipped |= operation_bit('t');
     const bool keys_have_schema = events.avro_keys || settings.key_converter == "json_schema";
     const key_steps all_steps(settings.key_steps);
     record_forms out;

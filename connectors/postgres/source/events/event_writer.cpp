@@ -79,6 +79,7 @@ class event_writer::state {
         if (change.op == operation::truncate &&
             (is_skipped || options_.format == event_format::flat)) {
             notices_.skipped_truncate(*change.of);
+            activities_.of(*change.of).skipped |= operation_bit('t');
             return {};
         }
         if (is_skipped) {

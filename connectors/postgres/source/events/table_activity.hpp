@@ -13,7 +13,7 @@ namespace weir::connectors::postgres {
 
 // The bit of the operation c, u or d, or 0. It is stored (slot/FORMAT.md).
 constexpr std::uint32_t operation_bit(char letter) {
-    const auto place = std::string_view("cud").find(letter);
+    const auto place = std::string_view("cudt").find(letter);
     return place == std::string_view::npos ? 0 : 1U << place;
 }
 

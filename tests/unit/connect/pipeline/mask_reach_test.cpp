@@ -98,6 +98,14 @@ TEST(check_masks, refuses_a_missed_mask_that_an_outdated_list_lacks) {
     EXPECT_NE(check_masks(list_masks(masking({"shop.*"}, "other")), masking({"store.*"})), "");
 }
 
+TEST(check_masks, refuses_an_input_in_place_of_the_masked_topic) {
+    const auto listed = list_masks(masking({"shop.users", "shop.orders"}));
+    EXPECT_NE(check_masks(listed, masking({"cleaned", "shop.orders"})), "");
+    EXPECT_EQ(check_masks(listed, masking({"shop.orders"})), "");
+    EXPECT_EQ(check_masks(listed, masking({"shop.users", "cleaned"})), "");
+    EXPECT_EQ(check_masks(list_masks(masking({"shop.orders"})), masking({"cleaned"})), "");
+}
+
 TEST(check_masks, accepts_a_mask_whose_table_has_left_or_that_never_applied) {
     EXPECT_EQ(check_masks(list_masks(masking({"shop.*"})), masking({"shop.orders"})), "");
     EXPECT_EQ(check_masks({}, masking({"orders"}, "users")), "");
