@@ -44,7 +44,7 @@ weir_connector(postgres
   source/publication/topic_naming.cpp source/removal.cpp source/source_earlier.cpp
   source/option_edits.cpp
   source/source_plan.cpp sink/sink_plan.cpp sink/table_notes.cpp sink/other_writers.cpp
-  sink/table_contents.cpp source/source_loading.cpp
+  sink/table_note.cpp sink/table_contents.cpp source/source_loading.cpp
   source/source_offsets.cpp source/source_requests.cpp source/source_signals.cpp
   source/source_tables.cpp source/table_reading.cpp types/codec.cpp types/exact_codec.cpp
   types/initial.cpp types/placeholder.cpp types/schema_book.cpp types/sql_hints.cpp

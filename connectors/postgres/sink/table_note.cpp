@@ -1,0 +1,156 @@
+#include "connectors/postgres/sink/table_note.hpp"
+
+#include <algorithm>
+
+#include "connectors/postgres/sink/outline.hpp"
+
+namespace weir::connectors::postgres {
+namespace {
+
+base::json::value parsed_json(const std::string& text) {
+    return base::json::value::parse(text).value_or(base::json::value());
+}
+
+}  // namespace
+
+table_note table_note::from_json(const std::string& text) {
+    const auto from = parsed_json(text);
+    table_note out = {.is_owned = from["owned"].is_true(),
+                      .has_rows = from["has_rows"].is_true(),
+                      .flaw = std::string(from["flaw"].string()),
+                      .flawed_ms = from["flawed_ms"].integer().value_or(0),
+                      .is_written = from["written"].is_true() ||
+                                    (from["written"].is_null() && from["has_rows"].is_true()),
+                      .oldest_row_ms = from["oldest_row_ms"].integer().value_or(0),
+                      .writer = std::string(from["writer"].string()),
+                      .follows_truncate = from["follows_truncate"].is_true(),
+                      .has_several_writers = from["several_writers"].is_true(),
+                      .has_skipped_delete = from["skipped_delete"].is_true(),
+                      .has_skipped_reload = from["skipped_reload"].is_true(),
+                      .has_former_rows = from["former_rows"].is_true()};
+    for (const auto& each : from["skipped_columns"].items())
+        out.skipped_columns.emplace(each.string());
+    out.has_missed_changes = from["missed_changes"].is_true();
+    for (const auto& each : from["left_tables"].items())
+        out.left_tables.emplace(each["name"].string(), each["is_outdated"].is_true());
+    out.former_before_xid =
+        static_cast<std::uint32_t>(from["former_before_xid"].integer().value_or(0));
+    out.is_reset = from["reset"].is_true();
+    out.origin = from["origin"].string();
+    out.is_reloading = from["reloading"].is_true();
+    out.has_types = from["types"].is_true();
+    out.had_other_rows = from["other_rows"].is_true();
+    out.has_skipped_truncate = from["skipped_truncate"].is_true();
+    out.was_left = from["left"].is_true();
+    out.former_sink = from["former_sink"].string();
+    out.difference = from["difference"].string();
+    if (!from["other_writers"].is_object()) return out;
+    out.other_writers.emplace();
+    for (const auto& [name, time_us] : from["other_writers"].members())
+        out.other_writers->emplace(name, time_us.integer().value_or(0));
+    return out;
+}
+
+std::string table_note::json() const {
+    auto out = base::json::value::object({{"owned", is_owned}, {"has_rows", has_rows}});
+    out.set("written", is_written);
+    if (is_written) out.set("oldest_row_ms", oldest_row_ms);
+    if (!writer.empty()) out.set("writer", writer);
+    if (!origin.empty()) out.set("origin", origin);
+    if (is_reset) out.set("reset", true);
+    if (follows_truncate) out.set("follows_truncate", true);
+    if (has_several_writers) out.set("several_writers", true);
+    if (former_before_xid != 0) out.set("former_before_xid", std::int64_t{former_before_xid});
+    if (has_skipped_delete) out.set("skipped_delete", true);
+    if (has_skipped_reload) out.set("skipped_reload", true);
+    if (has_former_rows) out.set("former_rows", true);
+    if (has_missed_changes) out.set("missed_changes", true);
+    std::vector<base::json::value> left;
+    left.reserve(left_tables.size());
+    for (const auto& [name, is_outdated] : left_tables)
+        left.push_back(base::json::value::object({{"name", name}, {"is_outdated", is_outdated}}));
+    if (!left.empty()) out.set("left_tables", base::json::value::array_of(left));
+    if (!skipped_columns.empty())
+        out.set("skipped_columns", base::json::value::array_of(std::vector(skipped_columns.begin(),
+                                                                           skipped_columns.end())));
+    if (has_types) out.set("types", true);
+    if (had_other_rows) out.set("other_rows", true);
+    if (has_skipped_truncate) out.set("skipped_truncate", true);
+    if (was_left) out.set("left", true);
+    if (!former_sink.empty()) out.set("former_sink", former_sink);
+    if (!difference.empty()) out.set("difference", difference);
+    if (other_writers) {
+        auto writers = base::json::value::object();
+        for (const auto& [name, time_us] : *other_writers)
+            writers.set(name, time_us);
+        out.set("other_writers", std::move(writers));
+    }
+    if (flaw.empty()) return out.dump();
+    out.set("flaw", flaw);
+    out.set("flawed_ms", flawed_ms);
+    if (is_reloading) out.set("reloading", true);
+    return out.dump();
+}
+
+bool is_copy(const stored_table& feed, const sink_options& options) {
+    if (options.inserts == insert_mode::insert || options.keys == key_mode::kafka) return false;
+    if (!feed.source.table.empty()) return true;
+    const auto outline = read_outline(parsed_json(feed.definition));
+    return outline && outline->is_view && !outline->key.empty();
+}
+
+std::string skipped_data(const stored_table& feed, const table_note& note,
+                         const sink_options& options) {
+    const auto table = "table " + feed.target.text();
+    const auto reset = "run `weir reset " + options.name + "`";
+    if (note.had_other_rows)
+        return table +
+               " had other rows than the sink's former table; unless some are of another writer or "
+               "still needed, run: DELETE FROM " +
+               feed.target.quoted() + "; then " + reset;
+    if (!note.difference.empty()) return note.difference + "then " + reset;
+    if (note.has_missed_changes)
+        return table + " lacks the changes that the sink wrote to another table meanwhile; " +
+               reset;
+    if (note.has_former_rows && options.deletes && !note.former_sink.empty()) {
+        return table + " has rows that topic " + feed.topic + " has not written, and the sink " +
+               note.former_sink +
+               ", which wrote it before, is not running; start that sink, or if this one replaces "
+               "it, run: DELETE FROM " +
+               feed.target.quoted() + "; then " + reset;
+    }
+    if (note.has_former_rows && options.deletes) {
+        return table + " has rows from a topic that the sink no longer reads, and topic " +
+               feed.topic + " has not written them again, so their source may have deleted them; " +
+               reset;
+    }
+    if (note.has_skipped_reload && note.has_several_writers && options.deletes) {
+        return table + " may keep rows that its source lacks: several sources write topic " +
+               feed.topic +
+               ", so the sink has not applied a truncate of one of them; delete the topic, run "
+               "`weir snapshot` for " +
+               feed.source.text() + " of each source, and then " + reset;
+    }
+    if (note.has_skipped_reload && options.deletes) {
+        return table +
+               " may keep rows that its source lacks, because the truncate before a new "
+               "snapshot in topic " +
+               feed.topic + " was not applied; " +
+               (options.truncates ? "" : "set truncate.enabled = true and ") + reset +
+               ". If the sink unwraps events or merges tables, first delete the topics and reset "
+               "their source";
+    }
+    if (note.has_skipped_truncate && options.truncates)
+        return table +
+               " keeps the rows of a truncate that was skipped with truncate.enabled = false; " +
+               reset;
+    if (note.has_skipped_delete && options.deletes)
+        return table + " keeps rows whose deletes were skipped with delete.enabled = false; " +
+               reset;
+    const auto column = std::ranges::find_if(
+        note.skipped_columns, [&](const auto& each) { return options.writes(feed.topic, each); });
+    if (column == note.skipped_columns.end()) return {};
+    return table + " lacks the values of " + *column + " that a field list has left out; " + reset;
+}
+
+}  // namespace weir::connectors::postgres

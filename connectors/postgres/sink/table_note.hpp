@@ -1,0 +1,58 @@
+// table_note: what the sink remembers about one table, its stored form, and the problem that
+// follows from it (README.md, "Notes"). Pure.
+#pragma once
+
+#include <set>
+
+#include "connectors/postgres/sink/other_writers.hpp"
+
+namespace weir::connectors::postgres {
+
+struct table_note {
+    bool is_owned = false;  // the table had no rows when the sink began to write it
+    bool has_rows = false;  // when the sink last looked
+    std::string flaw;       // why the table lacks rows, with the remedy; empty: it does not
+    // A load that begins after this time clears the problem. 0 while an earlier load is running.
+    std::int64_t flawed_ms = 0;
+    bool is_written = false;         // the feed has written a row since the table was last emptied
+    std::int64_t oldest_row_ms = 0;  // the earliest time of those records; 0: not known
+    // The source table of the last definition. Another one replaces it if it directly follows the
+    // truncate before a snapshot, and otherwise shares the topic.
+    std::string writer = {};
+    bool follows_truncate = false;
+    bool has_several_writers = false;
+    // What the sink has not applied. Only emptying the table makes up for it.
+    bool has_skipped_delete = false;
+    bool has_skipped_reload = false;    // a truncate before a new snapshot
+    bool has_skipped_truncate = false;  // any other one
+    bool has_former_rows = false;       // from a topic that has left `from`
+    bool has_missed_changes = false;    // while the option `table` named another one
+    std::set<std::string> skipped_columns = {};
+    // The tables that the feed wrote earlier; true: the table has missed a change.
+    std::map<std::string, bool> left_tables = {};
+    // The rows of that topic are older than this transaction. 0: no scan is due.
+    std::uint32_t former_before_xid = 0;
+    bool is_reset = false;         // a reset has kept only `left_tables`
+    std::string origin = {};       // identifies the writer without its names; empty: not known
+    bool is_reloading = false;     // the flaw ends if the running load finishes
+    bool has_types = false;        // the feed has had a record with typed columns
+    bool had_other_rows = false;   // than the table that the option `table` named before
+    bool was_left = false;         // `from` has lacked the topic since the feed last ran
+    std::string difference = {};   // see table_notes::note_difference()
+    std::string former_sink = {};  // the former rows are of this sink, not of a topic in `from`
+    std::optional<writer_times> other_writers = {};
+
+    static table_note from_json(const std::string& text);
+    std::string json() const;
+};
+
+// Whether the table should have exactly the rows of a captured table or of a view. Users may empty
+// other tables.
+bool is_copy(const stored_table& feed, const sink_options& options);
+
+// Why the table differs from its topic although `options` skip less than before, with the remedy.
+// Empty if it does not.
+std::string skipped_data(const stored_table& feed, const table_note& note,
+                         const sink_options& options);
+
+}  // namespace weir::connectors::postgres
