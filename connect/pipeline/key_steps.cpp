@@ -52,8 +52,7 @@ std::string checksum_of(const std::string& text) {
 std::string describe_key_steps(const std::vector<data::transform_step>& steps) {
     std::vector<base::json::value> out;
     std::set<std::string_view> copied;  // the fields that a later ValueToKey reads
-    const bool unwraps = std::ranges::any_of(
-        steps, [](const auto& each) { return each.type.ends_with("ExtractNewRecordState"); });
+    const bool unwraps = std::ranges::any_of(steps, may_unwrap);
     for (const auto& step : steps | std::views::reverse) {
         const auto items = step.type.ends_with("$Value") ? items_naming(step, copied) : "";
         auto entry = base::json::value::object();
@@ -65,7 +64,8 @@ std::string describe_key_steps(const std::vector<data::transform_step>& steps) {
         }
         // Until a step unwraps events, a tombstone only repeats a delete.
         const bool drops_tombstones = is_filter(step) && step.predicate.ends_with("Tombstone");
-        if (leaves_out_deletes(step) || (drops_tombstones && unwraps)) {
+        if (may_unwrap(step)) entry.set("truncates", true);
+        if (leaves_out_deletes(step) || rewrites_deletes(step) || (drops_tombstones && unwraps)) {
             entry.set("deletes", true);
         } else if (changes_values(step) || (is_filter(step) && !drops_tombstones)) {
             entry.set("omits", checksum_of(step_text(step, !tests_topic(step))));

@@ -8,6 +8,7 @@
 #include "base/text/ascii.hpp"
 #include "base/text/java_regex.hpp"
 #include "base/text/lists.hpp"
+#include "base/text/nearest_name.hpp"
 #include "connect/kafka/client.hpp"
 #include "connect/pipeline/step_facts.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
@@ -171,6 +172,7 @@ std::vector<hidden_field> all_hidden_fields(const component& of) {
 constexpr char missed_mark = '!';
 constexpr char unused_mark = '~';
 constexpr char input_mark = '<';
+constexpr char field_mark = '=';
 
 std::string checksum_of(const std::string& text) {
     return fmt::format("{:08x}", base::crc32c(base::as_bytes(text)));
@@ -215,6 +217,24 @@ std::vector<mask_state> mask_states(const component& of) {
     return out;
 }
 
+// Finds a field that has left the masks while a similar name has joined them.
+std::string find_typo(const std::vector<std::string>& listed, const component& now) {
+    std::vector<std::string_view> added;
+    for (const auto& each : all_hidden_fields(now)) {
+        if (std::ranges::count(listed, field_mark + std::string(each.name)) == 0)
+            added.push_back(each.name);
+    }
+    for (const std::string_view each : listed) {
+        if (!each.starts_with(field_mark) || is_hidden(now, each.substr(1))) continue;
+        if (const auto similar = base::nearest_of(added, each.substr(1)); !similar.empty())
+            return fmt::format(
+                "a mask now has \"{0}\" in place of \"{1}\", so \"{1}\" would be written; correct "
+                "the name, or hide both for one run",
+                similar, each.substr(1));
+    }
+    return {};
+}
+
 }  // namespace
 
 std::vector<std::string> list_masks(const component& of) {
@@ -224,6 +244,8 @@ std::vector<std::string> list_masks(const component& of) {
         if (!each.unused.empty()) out.push_back(unused_mark + each.checksum);
     }
     if (out.empty()) return out;
+    for (const auto& each : all_hidden_fields(of))
+        out.push_back(field_mark + std::string(each.name));
     for (const auto& each : of.from)
         out.push_back(input_mark + each);
     return out;
@@ -252,7 +274,7 @@ std::string check_masks(const std::vector<std::string>& listed, const component&
                ", so data that should be left out would be written; change the mask or filter, or "
                "remove it";
     }
-    return {};
+    return find_typo(listed, now);
 }
 
 }  // namespace weir::connect::pipeline

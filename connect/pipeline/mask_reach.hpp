@@ -6,8 +6,9 @@
 
 namespace weir::connect::pipeline {
 
-// Checksums of its masks and topic filters, followed by its inputs. A mark before a checksum says
-// that the mask misses its data already, or names none of the inputs. Workers store the list.
+// Checksums of its masks and topic filters, followed by its hidden fields and inputs. A mark before
+// a checksum says that the mask misses its data already, or names none of the inputs. Workers store
+// the list.
 std::vector<std::string> list_masks(const component& of);
 
 // Why `now` may not run after a definition with the listed masks; empty if it may. A mask that is

@@ -31,7 +31,9 @@ sink_filters filters_of(const component& sink, std::string_view topic) {
     for (const auto& step : sink.smt) {
         if (excludes_topic(step, topic)) continue;
         out.changes_values |= changes_values(step);
-        if (leaves_out_deletes(step)) text += "|deletes";
+        out.changes_values |= rewrites_deletes(step);
+        if (may_unwrap(step)) text += "|truncates";
+        if (leaves_out_deletes(step) || rewrites_deletes(step)) text += "|deletes";
         // Another topic in the predicate changes nothing for this one.
         const bool includes_predicate = topic.empty() || !tests_topic(step);
         if (changes_values(step) || is_filter(step))

@@ -32,14 +32,16 @@ bool hides_values(const data::transform_step& step) {
 
 bool changes_values(const data::transform_step& step) {
     const auto type = short_type(step.type);
+    const auto option = [&](std::string_view name) { return kafka::value_of(step.options, name); };
     if (type == "Cast$Value") {
         const auto is_lossy = [](auto each) { return !base::trim(each).ends_with("string"); };
-        return std::ranges::any_of(base::split(kafka::value_of(step.options, "spec"), ','),
-                                   is_lossy);
+        return std::ranges::any_of(base::split(option("spec"), ','), is_lossy);
     }
-    if (type == "InsertField$Value") return !kafka::value_of(step.options, "static.field").empty();
-    return hides_values(step) || type == "TimezoneConverter" ||
-           type == "TimestampConverter$Value" || type == "Drop$Value";
+    if (type == "InsertField$Value") return !option("static.field").empty();
+    if (type == "HeaderFrom$Value") return base::lower(option("operation")) != "copy";
+    if (type == "ExtractField$Value") return option("field") != "after";
+    if (type == "SetSchemaMetadata$Value" || is_filter(step) || is_router(step)) return false;
+    return hides_values(step) || type.ends_with("$Value") || type == "TimezoneConverter";
 }
 
 bool is_filter(const data::transform_step& step) {

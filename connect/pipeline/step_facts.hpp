@@ -16,7 +16,7 @@ bool is_router(const data::transform_step& step);
 bool routes_by_content(const data::transform_step& step);
 // MaskField and ReplaceField.
 bool hides_values(const data::transform_step& step);
-// Those, and the steps that may round, drop, shift or set a value, such as Cast.
+// Those, and all other steps after which a row may have other values, such as Cast.
 bool changes_values(const data::transform_step& step);
 bool is_filter(const data::transform_step& step);
 // Whether its predicate is TopicNameMatches.

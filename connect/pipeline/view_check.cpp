@@ -66,11 +66,6 @@ std::string why_without_cuts(const pipeline& of, const component& view) {
     return {};
 }
 
-bool may_unwrap(const data::transform_step& step) {
-    return step.type.ends_with("ExtractNewRecordState") ||
-           step.type.ends_with("UnwrapFromEnvelope");
-}
-
 bool is_unwrapping(const data::transform_step& step) {
     return step.predicate.empty() && may_unwrap(step);
 }
@@ -243,6 +238,15 @@ bool keeps_tables_apart(const component& source) {
     };
     return is_capture(source) && !may_merge_tables(source) &&
            std::ranges::none_of(source.smt, mixes);
+}
+
+bool may_unwrap(const data::transform_step& step) {
+    return step.type.ends_with("ExtractNewRecordState") ||
+           step.type.ends_with("UnwrapFromEnvelope");
+}
+
+bool rewrites_deletes(const data::transform_step& step) {
+    return may_unwrap(step) && delete_mode(step) == "rewrite";
 }
 
 bool leaves_out_deletes(const data::transform_step& step) {

@@ -22,6 +22,10 @@ bool hides_operations(const component& source);
 // Whether it is a capture that writes the rows of each table to a topic of their own.
 bool keeps_tables_apart(const component& source);
 
+// Whether the step unwraps events. It then drops truncates.
+bool may_unwrap(const data::transform_step& step);
+// Whether it also turns a delete into a row, and drops the tombstone.
+bool rewrites_deletes(const data::transform_step& step);
 // Whether the step unwraps events, and drops both a delete and its tombstone.
 bool leaves_out_deletes(const data::transform_step& step);
 // Whether it is a capture whose truncate events may not reach its topics.

@@ -32,10 +32,10 @@ std::string_view operation_of(const weir_value& event) {
     return op != nullptr && op->kind == WEIR_STRING ? data::text(*op) : "";
 }
 
-bool changes_a_row(const weir_value& event) {
+bool changes_rows(const weir_value& event) {
     const auto op = operation_of(event);
-    return op.size() == 1 && std::string_view("crud").contains(op) &&
-           data::find_field(event, "source") != nullptr;
+    if (op.size() != 1 || data::find_field(event, "source") == nullptr) return false;
+    return std::string_view("crud").contains(op) || (op == "t" && !data::begins_snapshot(event));
 }
 
 bool is_of_view(std::span<const data::record_header> types_headers) {
@@ -240,7 +240,7 @@ record_decoder::decoded record_decoder::transformed(const kafka::message& from,
     if (!kept)
         return failed_at(errors::stage::transformation, kept.error().transform,
                          kept.error().reason);
-    has_transformed_change_ = changes_a_row(*original) || is_of_view(types_headers_);
+    has_transformed_change_ = changes_rows(*original) || is_of_view(types_headers_);
     if (!*kept) return std::nullopt;
     if (drops_reload) {
         const bool are_rows_spread =

@@ -292,6 +292,45 @@ def undone_cast_is_a_problem(sync):
     problem(sync, "shop", "public.items lacks values.*former step")
 
 
+def step_is_undone_after_a_change(sync, name, step, change):
+    def text(steps):
+        options = {name: steps}
+        return sync.components(ROWS | options.get("copy", {}),
+                               PLAIN | {"skipped.operations": "none"} | options.get("shop", {}))
+    sync.source(TABLES)
+    sync.weir.write(text(step))
+    sync.weir.start()
+    sync.expect("select id from items", 1, 2, 3)
+    sync.source(change + "; insert into items values (4, 4)")
+    sync.expect("select id from items where id = 4", 4)
+    sync.reload(text({}))
+    problem(sync, name, f"left out.*weir reset {name}")
+
+
+@full_scenario
+def truncate_that_a_source_has_unwrapped_is_a_problem_afterwards(sync):
+    step_is_undone_after_a_change(sync, "shop", UNWRAP, "truncate items")
+
+
+@full_scenario
+def truncate_that_a_sink_has_unwrapped_is_a_problem_afterwards(sync):
+    step_is_undone_after_a_change(sync, "copy", UNWRAP, "truncate items")
+
+
+@full_scenario
+def rewritten_delete_is_a_problem_afterwards(sync):
+    rewrite = UNWRAP | {"transforms.u.delete.tombstone.handling.mode": "rewrite"}
+    step_is_undone_after_a_change(sync, "shop", rewrite, "delete from items where id = 1")
+
+
+@full_scenario
+def field_moved_to_a_header_is_a_problem_afterwards(sync):
+    move = UNWRAP | {"transforms": "u,h", "transforms.h.type": "HeaderFrom$Value",
+                     "transforms.h.fields": "n", "transforms.h.headers": "n",
+                     "transforms.h.operation": "move"}
+    step_is_undone_after_a_change(sync, "copy", move, "select 1")
+
+
 def miss_a_delete_in_another_publication(sync, source):
     sync.source("create publication given for all tables with (publish = 'insert, update')")
     start(sync, source)

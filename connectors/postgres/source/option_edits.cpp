@@ -51,6 +51,7 @@ class key_steps {
             added.field = each["field"].string();
             added.omits = each["omits"].string();
             added.drops_deletes = each["deletes"].is_true();
+            added.drops_truncates = each["truncates"].is_true();
             added.routes = each["routes"].is_true();
             added.negates = each["negate"].is_true();
             added.pattern = each["topics"].string();
@@ -65,6 +66,7 @@ class key_steps {
         std::vector<std::string> omissions;  // a text for each step that leaves out data
         std::vector<std::string> masks;      // the same, without steps whose predicate is negated
         bool drops_deletes = false;
+        bool drops_truncates = false;
     };
     effects of_topic(std::string_view topic) const {
         effects out;
@@ -78,6 +80,7 @@ class key_steps {
             if (!each.omits.empty()) out.omissions.push_back(each.omits + test);
             if (!each.omits.empty() && !each.negates) out.masks.push_back(each.omits);
             out.drops_deletes |= each.drops_deletes;
+            out.drops_truncates |= each.drops_truncates;
             is_routed |= each.routes;
         }
         return out;
@@ -93,6 +96,7 @@ class key_steps {
         bool negates = false;
         bool routes = false;
         bool drops_deletes = false;
+        bool drops_truncates = false;
     };
     std::vector<step> steps_;
 };
@@ -274,6 +278,7 @@ record_forms forms_of(const source_settings& settings, const opened_stream& open
         for (const auto& each : steps.omissions)
             into.hidden.push_back(hidden_by_step(each));
         if (steps.drops_deletes) into.skipped |= operation_bit('d');
+        if (steps.drops_truncates) into.skipped |= operation_bit('t');
         const auto places = record_key(of, events);
         if (places.empty() && steps.key.empty()) continue;
         checksum key;
@@ -370,8 +375,10 @@ std::string add_activities(const source_settings& settings, const record_forms& 
             was->second.hidden = form->second.hidden;
         }
         was->second.skipped |= activity.skipped;
-        // The connector has written these deletes, but a step may have dropped them.
+        // The connector has written these events, but a step may have dropped them.
         if (activity.has_deletes) was->second.skipped |= form->second.skipped & operation_bit('d');
+        if (activity.has_truncates)
+            was->second.skipped |= form->second.skipped & operation_bit('t');
     }
     return flaw;
 }

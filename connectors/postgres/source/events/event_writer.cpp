@@ -92,7 +92,11 @@ class event_writer::state {
         table_->use_usual();
         in_ = in;
         place_ = &place;
-        if (change.op == operation::truncate) return truncate();
+        if (change.op == operation::truncate) {
+            // Those before a snapshot are in no transaction.
+            if (in != nullptr) activities_.of(*change.of).has_truncates = true;
+            return truncate();
+        }
         ++rows_;
         auto& activity = activities_.of(*change.of);
         activity.has_rows = true;

@@ -21,6 +21,7 @@ struct table_activity {
     bool has_rows = false;      // records were written
     std::uint32_t skipped = 0;  // bits of the operations that skipped.operations has left out
     bool has_deletes = false;   // among the records
+    bool has_truncates = false;
 };
 // By "schema.table".
 using table_activities = std::map<std::string, table_activity>;

@@ -106,6 +106,19 @@ TEST(check_masks, refuses_an_input_in_place_of_the_masked_topic) {
     EXPECT_EQ(check_masks(list_masks(masking({"shop.orders"})), masking({"cleaned"})), "");
 }
 
+TEST(check_masks, refuses_a_similar_name_in_place_of_a_hidden_field) {
+    const auto hiding = [](const std::string& fields) {
+        auto out = masking({"shop.*"});
+        out.smt[0].options = {{"fields", fields}};
+        return out;
+    };
+    const auto listed = list_masks(hiding("email"));
+    EXPECT_NE(check_masks(listed, hiding("name,emial")), "");
+    EXPECT_EQ(check_masks(listed, hiding("email,emial")), "");
+    EXPECT_EQ(check_masks(listed, hiding("phone")), "");
+    EXPECT_EQ(check_masks(list_masks(hiding("email,mail")), hiding("mail")), "");
+}
+
 TEST(check_masks, accepts_a_mask_whose_table_has_left_or_that_never_applied) {
     EXPECT_EQ(check_masks(list_masks(masking({"shop.*"})), masking({"shop.orders"})), "");
     EXPECT_EQ(check_masks({}, masking({"orders"}, "users")), "");
