@@ -291,6 +291,7 @@ std::expected<std::int64_t, run_end> cut_input::extend(const core::partition_off
     std::int64_t count = 0;
     const auto until_ms = base::steady_ms() + recent_ms_max;
     for (const auto& [name, end] : ends) {
+        const bool was_open = queues_.find(name) != nullptr;
         while (queues_.find(name) == nullptr) {
             if (setup_.control->is_ending()) return std::unexpected(asked());
             if (base::steady_ms() > until_ms) {
@@ -301,6 +302,10 @@ std::expected<std::int64_t, run_end> cut_input::extend(const core::partition_off
             if (const auto listed = refresh(); !listed) return std::unexpected(listed.error());
             if (queues_.find(name) == nullptr) setup_.control->wait(idle_poll);
         }
+        // A recent cut may be of a deleted topic, whose offsets the new one would never reach.
+        const auto mark = was_open ? std::nullopt : query({{name.first, name.second}}, bound::high);
+        if (mark && core::offset_in(*mark, name) < end)
+            return std::unexpected(may_heal(name.first + " was deleted and created again"));
         auto& queue = *queues_.find(name);
         queue.loaded_from = cuts_.loaded_from(name);
         count += queues_.extend(queue, end);

@@ -137,6 +137,21 @@ def reset_says_that_a_topic_that_returns_is_appended_again(sync):
 
 
 @full_scenario
+def cut_of_a_deleted_topic_does_not_stall_a_new_sink(sync):
+    start(sync, capture(sync))
+    sync.records(TOPIC, 3)
+    sync.source("insert into items select generate_series(4, 50)")
+    sync.records(TOPIC, 50)
+    with stopped(sync, "shop"), sync.client() as client:
+        assert client.delete_topics([TOPIC]) == {TOPIC: 0}
+        sync.reload(capture(sync) + report(sync, "shop.*"))
+        sync.until(lambda: "waiting for the topic" in sync.weir.log(), "the sink waits")
+        sync.source("delete from items where id > 3")
+        reset(sync, "shop")
+    has_factor(sync, 1)
+
+
+@full_scenario
 def outdated_clone_is_a_problem(sync):
     start(sync, views(sync) + report(sync, "va"))
     has_factor(sync, 1)
