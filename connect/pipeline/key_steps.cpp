@@ -65,7 +65,8 @@ std::string describe_key_steps(const std::vector<data::transform_step>& steps) {
         // Until a step unwraps events, a tombstone only repeats a delete.
         const bool drops_tombstones = is_filter(step) && step.predicate.ends_with("Tombstone");
         if (may_unwrap(step)) entry.set("truncates", true);
-        if (leaves_out_deletes(step) || rewrites_deletes(step) || (drops_tombstones && unwraps)) {
+        if (rewrites_deletes(step)) entry.set("rewrites", true);
+        if (leaves_out_deletes(step) || (drops_tombstones && unwraps)) {
             entry.set("deletes", true);
         } else if (changes_values(step) || (is_filter(step) && !drops_tombstones)) {
             entry.set("omits", checksum_of(step_text(step, !tests_topic(step))));

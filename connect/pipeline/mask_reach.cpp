@@ -190,7 +190,7 @@ bool is_unused(const topic_mask& mask, const component& of) {
 struct mask_state {
     std::string checksum;
     std::string cause;          // why it misses its data; empty if it does not
-    std::string unused = {};    // the same if it names none of the sink's topics
+    std::string unused = {};    // a message if the mask names none of the sink's topics
     bool is_uncertain = false;  // no reason to refuse a new mask
 };
 
@@ -256,11 +256,14 @@ std::string check_masks(const std::vector<std::string>& listed, const component&
         return std::ranges::count(listed, text) > 0;
     };
     // A new input may have the data of the topic that it replaces.
-    const bool has_new_input = std::ranges::any_of(now.from, [&](const std::string& input) {
-        return std::ranges::none_of(listed, [&](const std::string& each) {
-            return each.starts_with(input_mark) && patterns_meet(each.substr(1), input);
+    const auto is_input = [](const std::string& each) { return each.starts_with(input_mark); };
+    const bool has_new_input =
+        std::ranges::any_of(listed, is_input) &&
+        std::ranges::any_of(now.from, [&](const std::string& input) {
+            return std::ranges::none_of(listed, [&](const std::string& each) {
+                return is_input(each) && patterns_meet(each.substr(1), input);
+            });
         });
-    });
     for (const auto& each : mask_states(now)) {
         const bool was_reached = is_listed(each.checksum);
         const bool is_new_miss =

@@ -33,7 +33,8 @@ sink_filters filters_of(const component& sink, std::string_view topic) {
         out.changes_values |= changes_values(step);
         out.changes_values |= rewrites_deletes(step);
         if (may_unwrap(step)) text += "|truncates";
-        if (leaves_out_deletes(step) || rewrites_deletes(step)) text += "|deletes";
+        if (leaves_out_deletes(step)) text += "|deletes";
+        if (rewrites_deletes(step)) text += "|rewrites";
         // Another topic in the predicate changes nothing for this one.
         const bool includes_predicate = topic.empty() || !tests_topic(step);
         if (changes_values(step) || is_filter(step))
@@ -64,7 +65,11 @@ bool writes_input_key(const component& sink, bool is_of_view) {
 
 bool hides_key_field(const component& sink, std::string_view name) {
     return std::ranges::any_of(sink.smt, [&](const data::transform_step& step) {
-        return step.type.ends_with("$Key") && std::ranges::count(hidden_fields(step), name) > 0;
+        if (!step.type.ends_with("$Key")) return false;
+        const auto is_it = [&](auto each) { return base::trim(each) == name; };
+        const auto kept = kafka::value_of(step.options, "include");
+        return std::ranges::count(hidden_fields(step), name) > 0 ||
+               (!kept.empty() && std::ranges::none_of(base::split(kept, ','), is_it));
     });
 }
 

@@ -290,8 +290,11 @@ void cut_input::report_unnamed() {
 std::expected<std::int64_t, run_end> cut_input::extend(const core::partition_offsets& ends) {
     std::int64_t count = 0;
     const auto until_ms = base::steady_ms() + recent_ms_max;
+    partitions added;
     for (const auto& [name, end] : ends) {
-        const bool was_open = queues_.find(name) != nullptr;
+        if (queues_.find(name) == nullptr) added.push_back({name.first, name.second});
+    }
+    for (const auto& [name, end] : ends) {
         while (queues_.find(name) == nullptr) {
             if (setup_.control->is_ending()) return std::unexpected(asked());
             if (base::steady_ms() > until_ms) {
@@ -302,13 +305,15 @@ std::expected<std::int64_t, run_end> cut_input::extend(const core::partition_off
             if (const auto listed = refresh(); !listed) return std::unexpected(listed.error());
             if (queues_.find(name) == nullptr) setup_.control->wait(idle_poll);
         }
-        // A recent cut may be of a deleted topic, whose offsets the new one would never reach.
-        const auto mark = was_open ? std::nullopt : query({{name.first, name.second}}, bound::high);
-        if (mark && core::offset_in(*mark, name) < end)
-            return std::unexpected(may_heal(name.first + " was deleted and created again"));
         auto& queue = *queues_.find(name);
         queue.loaded_from = cuts_.loaded_from(name);
         count += queues_.extend(queue, end);
+    }
+    // A recent cut may be of a deleted topic, whose offsets the new one would never reach.
+    const auto marks = query(std::move(added), bound::high);
+    for (const auto& [name, mark] : marks.value_or(core::partition_offsets())) {
+        if (mark < core::offset_in(ends, name))
+            return std::unexpected(may_heal(name.first + " was deleted and created again"));
     }
     return count;
 }

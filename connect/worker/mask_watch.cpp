@@ -95,7 +95,7 @@ void mask_watch::add_key_names(const weir_value& key) {
         auto& name = names_[row_count + index];
         name = key_names_[index].assign(key_prefix).append(name);
     }
-    // A history that has this last name has all those of the key.
+    // An end mark, by which check_key() knows that a stored history has the whole key.
     names_.push_back(key_prefix);
 }
 

@@ -154,6 +154,7 @@ void sink_group::note_change(const kafka::message& message, const weir_record* d
     const auto& sink = *setup_.component;
     auto& topic = topic_named(message.topic);
     const auto op = decoded != nullptr ? data::row_form(decoded->value).op() : 0;
+    if (op == 't') return;  // it counts only if a step drops it
     const bool adds_route = decoded != nullptr && !std::exchange(topic.has_route, true);
     const auto& key_fields = topic.filters.key_fields;
     const bool is_filtered =

@@ -159,9 +159,10 @@ result<loss_list> foreign_rows::judge() const {
         if (each.kind == data::result_kind::stream && !repeats && !shrinks) continue;
         auto what = fmt::format(
             "\"{}\" has results that this transform's state does not know, and {}", each.topic,
-            repeats   ? "it would write the results of earlier events again"
-            : shrinks ? "their input no longer has all events that they may count"
-                      : "those that it does not compute again stay there");
+            repeats              ? "it would write the results of earlier events again"
+            : shrinks && has_gap ? "retention has removed events that they may count"
+            : shrinks            ? "their input no longer has all events that they may count"
+                                 : "those that it does not compute again stay there");
         const auto remedy =
             fmt::format("{}; otherwise run {} to start anew{}", state_.rename_advice(),
                         definition.reset_command(),

@@ -52,6 +52,7 @@ class key_steps {
             added.omits = each["omits"].string();
             added.drops_deletes = each["deletes"].is_true();
             added.drops_truncates = each["truncates"].is_true();
+            added.rewrites_deletes = each["rewrites"].is_true();
             added.routes = each["routes"].is_true();
             added.negates = each["negate"].is_true();
             added.pattern = each["topics"].string();
@@ -67,6 +68,7 @@ class key_steps {
         std::vector<std::string> masks;      // the same, without steps whose predicate is negated
         bool drops_deletes = false;
         bool drops_truncates = false;
+        bool rewrites_deletes = false;
     };
     effects of_topic(std::string_view topic) const {
         effects out;
@@ -81,6 +83,7 @@ class key_steps {
             if (!each.omits.empty() && !each.negates) out.masks.push_back(each.omits);
             out.drops_deletes |= each.drops_deletes;
             out.drops_truncates |= each.drops_truncates;
+            out.rewrites_deletes |= each.rewrites_deletes;
             is_routed |= each.routes;
         }
         return out;
@@ -97,6 +100,7 @@ class key_steps {
         bool routes = false;
         bool drops_deletes = false;
         bool drops_truncates = false;
+        bool rewrites_deletes = false;
     };
     std::vector<step> steps_;
 };
@@ -279,6 +283,7 @@ record_forms forms_of(const source_settings& settings, const opened_stream& open
             into.hidden.push_back(hidden_by_step(each));
         if (steps.drops_deletes) into.skipped |= operation_bit('d');
         if (steps.drops_truncates) into.skipped |= operation_bit('t');
+        if (steps.rewrites_deletes) into.skipped |= operation_bit('w');
         const auto places = record_key(of, events);
         if (places.empty() && steps.key.empty()) continue;
         checksum key;
@@ -376,7 +381,8 @@ std::string add_activities(const source_settings& settings, const record_forms& 
         }
         was->second.skipped |= activity.skipped;
         // The connector has written these events, but a step may have dropped them.
-        if (activity.has_deletes) was->second.skipped |= form->second.skipped & operation_bit('d');
+        constexpr auto delete_bits = operation_bit('d') | operation_bit('w');
+        if (activity.has_deletes) was->second.skipped |= form->second.skipped & delete_bits;
         if (activity.has_truncates)
             was->second.skipped |= form->second.skipped & operation_bit('t');
     }

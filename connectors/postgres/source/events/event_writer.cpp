@@ -93,7 +93,7 @@ class event_writer::state {
         in_ = in;
         place_ = &place;
         if (change.op == operation::truncate) {
-            // Those before a snapshot are in no transaction.
+            // The truncate event that begins a snapshot has no transaction, and does not count.
             if (in != nullptr) activities_.of(*change.of).has_truncates = true;
             return truncate();
         }

@@ -11,9 +11,10 @@
 
 namespace weir::connectors::postgres {
 
-// The bit of the operation c, u or d, or 0. It is stored (slot/FORMAT.md).
+// The bit of the operation c, u, d or t, or 0; w is a delete that a step rewrites as a row. It is
+// stored (slot/FORMAT.md).
 constexpr std::uint32_t operation_bit(char letter) {
-    const auto place = std::string_view("cudt").find(letter);
+    const auto place = std::string_view("cudtw").find(letter);
     return place == std::string_view::npos ? 0 : 1U << place;
 }
 
