@@ -313,6 +313,8 @@ def rows_of_a_former_view_are_a_problem_until_a_reset(views):
         if is_undone:
             view.sql = SUMS
             views.run()
+            # The stateless task may outlive the reload, and must not get the update.
+            views.until(lambda: not views.problems(view), "the stateless task has ended")
             views.commit("update items set n = n + 1")
     view.take = lambda record: view.rows.update({record.key(): record.value()})
     reset(views, "sums")
