@@ -52,7 +52,9 @@ done
 "$weir" tool kafka-acls --bootstrap-server "$address" --command-config admin.properties \
   --add --allow-principal User:app --consumer --topic prices --group app
 echo "app reads three prices:"
+# The transform may not have created the topic yet. The consumer waits, as app may not create it.
 "$weir" tool kafka-console-consumer --bootstrap-server "$address" --command-config app.properties \
-  --topic prices --group app --from-beginning --max-messages 3
+  --topic prices --group app --from-beginning --max-messages 3 \
+  --command-property allow.auto.create.topics=false
 echo "the broker is at $address; its log and the client files are in $place; press Ctrl-C to stop"
 wait $pid
