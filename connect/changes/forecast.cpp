@@ -10,7 +10,6 @@
 #include "connect/kafka/offsets.hpp"
 #include "connect/offsets/source_offsets.hpp"
 #include "connect/pipeline/difference.hpp"
-#include "connect/pipeline/reader_masks.hpp"
 #include "connect/pipeline/sink_steps.hpp"
 #include "connect/pipeline/stale_readers.hpp"
 #include "connect/pipeline/step_facts.hpp"
@@ -275,11 +274,7 @@ void forecast_source(const component_edit& edit, component_plan& into) {
 
 void find_former_output(const component_edit& edit, component_plan& into) {
     const auto& now = *edit.now->component;
-    if (now.kind != component_kind::source || now.type != "postgres") {
-        const auto* before = edit.before ? edit.before->component.get() : nullptr;
-        if (before != nullptr) into.former = {named_outputs(*before), list_aliases(*before)};
-        return;
-    }
+    if (now.kind != component_kind::source || now.type != "postgres") return;
     const offsets::access to(*edit.now);
     const auto ledgers = worker::read_all_table_topics(
         {.client = to.client(), .component = {}, .timeout = to.time_left()});

@@ -32,7 +32,7 @@ struct component_plan {
     std::optional<std::int64_t> records = {};
     std::vector<std::string> changes = {};  // "rate: 1 -> 2"
     std::vector<effect> effects = {};
-    pipeline::former_output former = {};  // to check the masks of its readers
+    pipeline::former_output former = {};  // of a Postgres source, for the masks of its readers
 
     // A refusal or a load also changes the outcome.
     void add(effect found);

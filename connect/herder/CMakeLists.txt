@@ -6,9 +6,9 @@ weir_library(weir_herder_core
   LINK weir_base weir_json weir_worker_core)
 weir_library(weir_herder
   COLD background_load.cpp change_requests.cpp component_table.cpp config_topic.cpp
-       deployer.cpp fingerprint.cpp group_metrics.cpp
+       deployer.cpp edit_watch.cpp fingerprint.cpp group_metrics.cpp
        identity.cpp local_component.cpp login_trial.cpp member.cpp offset_requests.cpp
-       output_history.cpp output_watch.cpp plan_requests.cpp read_requests.cpp
+       output_history.cpp plan_requests.cpp read_requests.cpp
        reset_requests.cpp
        removals.cpp secret_list.cpp shared_core.cpp sink_files.cpp snapshot_relay.cpp
        status_topic.cpp

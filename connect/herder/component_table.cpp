@@ -40,7 +40,7 @@ component_table::component_table(shared_core& core, secret_list& secrets,
     : core_(core),
       secrets_(secrets),
       sink_files_path_(directory / "sink_files.json"),
-      outputs_(directory),
+      edits_(directory),
       sink_files_(base::read_bounded(sink_files_path_, sink_files_bytes_max).value_or("")),
       thread_(&component_table::run, this) {}
 
@@ -70,10 +70,14 @@ void component_table::set_file(file_content file) {
         if (entries_[name] != each) continue;
         entries_.erase(name);
         graph_->erase(name);
+        const auto is_successor = [&](const local_ptr& other) {
+            return other->component->state_name() == each->component->state_name();
+        };
+        if (std::ranges::none_of(of_file_, is_successor)) edits_.note_removal(each);
     }
     loader_ = std::move(file.loader);
     queue_again(false);
-    outputs_.note_change();
+    edits_.note_change();
     has_queued_ = true;
     queued_.notify_all();
 }
@@ -106,7 +110,7 @@ local_ptr component_table::unload(const std::string& name) {
     auto out = std::move(found->second);
     entries_.erase(found);
     graph_->erase(name);
-    outputs_.note_change();
+    edits_.note_removal(out);
     has_queued_ = true;
     queued_.notify_all();
     return out;
@@ -267,9 +271,23 @@ void component_table::review_conflicts() {
     conflicts_ = std::move(found);
 }
 
+std::string component_table::check_masks(const pipeline::component_list& all,
+                                         const pipeline::component& now) {
+    return edits_.check_masks(all, now);
+}
+
+std::string component_table::check_masks(const pipeline::component& now) {
+    const auto owners = loaded();
+    return check_masks(components_in(owners), now);
+}
+
+std::string component_table::admit_masks(const pipeline::component& now) {
+    return edits_.admit_masks([this] { return loaded(); }, now);
+}
+
 std::vector<std::string> component_table::problems() const {
     const std::lock_guard lock(mutex_);
-    auto out = outputs_.problems();
+    auto out = edits_.problems();
     out.insert(out.end(), conflicts_.begin(), conflicts_.end());
     for (const auto& [name, entry] : entries_) {
         if (!entry->problem.empty()) out.push_back(entry->key() + ": " + entry->problem);
@@ -290,7 +308,7 @@ void component_table::install(const loaded_list& batch) {
         loaded->revision = ++last_revision_;
         entry = loaded;
         changed_.push_back(name);
-        outputs_.note_change();
+        edits_.note_change();
         has_other_secrets = has_other_secrets || !loaded->secrets.empty();
         if (loaded->failure.empty()) {
             graph_->put(loaded->component);
@@ -398,13 +416,13 @@ void component_table::run() {
         }
         save_sink_files(lock);
         review_conflicts();
-        if (deadline::clock::now() >= outputs_.due_at()) {
+        if (deadline::clock::now() >= edits_.due_at()) {
             lock.unlock();
-            outputs_.review([this] { return loaded(); });
+            edits_.review([this] { return loaded(); });
             lock.lock();
         }
         auto until = running_.empty() ? retry_at : deadline_after(quick_load_max / 4);
-        until = std::min(until, outputs_.due_at());
+        until = std::min(until, edits_.due_at());
         if (has_quick_loads()) until = deadline_after(load_turn);
         queued_.wait_until(lock, until, [this] { return is_closed_ || has_queued_; });
     }

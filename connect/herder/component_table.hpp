@@ -13,7 +13,7 @@
 
 #include "connect/configs/component_graph.hpp"
 #include "connect/herder/background_load.hpp"
-#include "connect/herder/output_watch.hpp"
+#include "connect/herder/edit_watch.hpp"
 #include "connect/herder/secret_list.hpp"
 #include "connect/herder/sink_files.hpp"
 
@@ -59,6 +59,10 @@ class component_table {
     // Conflicts that no request could reject, because one of the connectors was not loaded,
     // stale readers, and the problems of configurations.
     std::vector<std::string> problems() const;
+    // See pipeline::mask_history. Without `all`, the readers are the loaded components.
+    std::string check_masks(const pipeline::component_list& all, const pipeline::component& now);
+    std::string check_masks(const pipeline::component& now);
+    std::string admit_masks(const pipeline::component& now);
 
   private:
     using loaded_list = std::vector<std::shared_ptr<local_component>>;
@@ -81,7 +85,7 @@ class component_table {
     shared_core& core_;
     secret_list& secrets_;
     const std::filesystem::path sink_files_path_;
-    output_watch outputs_;
+    edit_watch edits_;
     const std::shared_ptr<configs::component_graph> graph_ =
         std::make_shared<configs::component_graph>();
 

@@ -66,6 +66,7 @@ member::member(driver_options given, const identity& self)
         return components.graph()->users_of({.source = source, .topic = topic});
     };
     worker.shape_of = [this](const auto& topic) { return components.graph()->shape_of(topic); };
+    worker.admit_masks = [this](const auto& now) { return components.admit_masks(now); };
     worker.check_reader_masks = [this](const auto& writer, const auto& former) {
         return components.graph()->check_reader_masks(writer, former);
     };

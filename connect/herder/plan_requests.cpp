@@ -118,8 +118,9 @@ void name_derived_topics(const pipeline::component_list& all, const pipeline::co
 
 // Adds what the changes mean for the readers of the changed components. `now` replaces the
 // components that have a plan.
-void add_reader_effects(const std::vector<local_ptr>& before, pipeline::component_list now,
+void add_reader_effects(component_table& table, pipeline::component_list now,
                         std::vector<component_plan>& plans) {
+    const auto before = table.loaded();
     std::map<std::string, component_plan*> by_name;
     for (auto& each : plans)
         by_name[each.name] = &each;
@@ -134,7 +135,8 @@ void add_reader_effects(const std::vector<local_ptr>& before, pipeline::componen
     for (const auto* each : now) {
         auto* plan = by_name[each->name];
         if (plan == nullptr || plan->outcome == action::kept) continue;
-        auto why = pipeline::check_reader_masks(now, *each, plan->former);
+        auto why = table.check_masks(now, *each);
+        if (why.empty()) why = pipeline::check_reader_masks(now, *each, plan->former);
         if (why.empty() || plan->outcome == action::refused) continue;
         plan->effects.clear();
         plan->add({effect_kind::refusal, std::move(why)});
@@ -196,11 +198,8 @@ std::vector<component_plan> requests::plan_edit(const local_ptr& before,
         const auto was = self_.runner->last_was(*before->component);
         refusal = pipeline::check_former_name(was, *edit.now->component);
     }
-    if (edit.now && refusal.empty()) {
-        const auto listed =
-            edit.before ? list_masks(*before->component) : std::vector<std::string>();
-        refusal = pipeline::check_masks(listed, *edit.now->component);
-    }
+    // add_reader_effects() checks the masks of an edited component.
+    if (edit.now && !edit.before) refusal = pipeline::check_masks({}, *edit.now->component);
     if (refusal.empty()) {
         const bool is_removal = !edit.now;
         out.push_back(forecast_in_time(std::move(edit), until));
@@ -298,7 +297,7 @@ std::vector<component_plan> requests::plan_file(const file_content& file, bool h
         if (before && !is_same && skips_an_edit(*before, now, file)) out.back().add(skipped_edit());
     }
     changes::doubt_readers(file.components, out);
-    add_reader_effects(self_.components.loaded(), std::move(remaining), out);
+    add_reader_effects(self_.components, std::move(remaining), out);
     if (!has_other_limits) return out;
     const auto all_names = self_.core.lock()->names();
     for (const auto& name : all_names) {
@@ -324,7 +323,7 @@ std::vector<component_plan> requests::plan_request(const local_ptr& before,
         now.push_back(&given);
     }
     auto out = plan_edit(before, std::move(target), until);
-    add_reader_effects(self_.components.loaded(), std::move(now), out);
+    add_reader_effects(self_.components, std::move(now), out);
     return out;
 }
 

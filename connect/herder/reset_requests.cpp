@@ -81,6 +81,9 @@ result<changes::plan> requests::reset(const std::string& name, bool is_dry_run) 
                                     fmt::format("source.{} uses the same replication slot", other),
                                     "give one of them another slot.name"});
     }
+    // The component would stay refused, without its data.
+    if (auto why = self_.components.check_masks(*target->component); !why.empty())
+        out.components.front().add({effect_kind::refusal, std::move(why)});
     const auto sharers = plan_shared_topics(self_, *target, out.components.front());
     if (is_dry_run) return out;
     for (const auto& each : out.components.front().effects) {

@@ -10,12 +10,16 @@
 #include "base/text/lists.hpp"
 #include "base/text/nearest_name.hpp"
 #include "connect/kafka/client.hpp"
+#include "connect/pipeline/sink_steps.hpp"
 #include "connect/pipeline/step_facts.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
 #include "connect/pipeline/view_check.hpp"
 
 namespace weir::connect::pipeline {
 namespace {
+
+// Of the Postgres sink. Each item is "FIELD" or "TOPIC:FIELD".
+constexpr std::string_view exclude_option = "field.exclude.list";
 
 // A step or an option that leaves out data only in certain topics.
 struct topic_mask {
@@ -55,11 +59,6 @@ bool is_diverted(const component& of, std::size_t index, const std::vector<std::
            });
 }
 
-// The items of the Postgres sink's field.exclude.list, each "FIELD" or "TOPIC:FIELD".
-std::span<const std::string> excluded_fields(const component& of) {
-    return list_of(of, "field.exclude.list");
-}
-
 std::vector<topic_mask> masks_of(const component& of) {
     std::vector<topic_mask> out;
     bool follows_router = false;
@@ -76,17 +75,18 @@ std::vector<topic_mask> masks_of(const component& of) {
         mask.follows_router = follows_router;
         mask.is_diverted = follows_router && is_diverted(of, index, mask.patterns);
     }
-    for (const auto& each : excluded_fields(of)) {
+    for (const auto& each : list_of(of, exclude_option)) {
         if (!each.contains(':')) continue;
         const auto topic = each.substr(0, each.find(':'));
         const auto has_it = [&](const auto& input) { return patterns_meet(input, topic); };
         const auto routed = routed_name(of.smt, topic).value_or(topic) + each.substr(topic.size());
-        out.push_back({.identity = topic,
-                       .subject = fmt::format("\"{}\" in field.exclude.list", each),
-                       .patterns = {topic},
-                       .follows_router = follows_router,
-                       .is_diverted = std::ranges::any_of(of.from, has_it) &&
-                                      std::ranges::count(excluded_fields(of), routed) == 0});
+        out.push_back(
+            {.identity = topic,
+             .subject = fmt::format("\"{}\" in field.exclude.list", each),
+             .patterns = {topic},
+             .follows_router = follows_router,
+             .is_diverted = std::ranges::any_of(of.from, has_it) &&
+                            std::ranges::count(list_of(of, exclude_option), routed) == 0});
     }
     return out;
 }
@@ -114,7 +114,7 @@ bool is_hidden(const component& of, std::string_view field) {
         return std::ranges::count(hidden_fields(step), field) > 0;
     };
     return std::ranges::any_of(of.smt, hides_it) ||
-           std::ranges::count(excluded_fields(of), field, field_in) > 0;
+           std::ranges::count(list_of(of, exclude_option), field, field_in) > 0;
 }
 
 // A field that is hidden after the first `step_count` steps.
@@ -164,15 +164,10 @@ std::vector<hidden_field> all_hidden_fields(const component& of) {
         for (const auto name : hidden_fields(of.smt[index]))
             out.push_back({name, index, of.smt[index].type.ends_with("$Key")});
     }
-    for (const auto& each : excluded_fields(of))
+    for (const auto& each : list_of(of, exclude_option))
         out.push_back({field_in(each), of.smt.size()});
     return out;
 }
-
-constexpr char missed_mark = '!';
-constexpr char unused_mark = '~';
-constexpr char input_mark = '<';
-constexpr char field_mark = '=';
 
 std::string checksum_of(const std::string& text) {
     return fmt::format("{:08x}", base::crc32c(base::as_bytes(text)));
@@ -217,65 +212,89 @@ std::vector<mask_state> mask_states(const component& of) {
     return out;
 }
 
+bool is_listed(const std::vector<std::string>& list, std::string_view text) {
+    return std::ranges::count(list, text) > 0;
+}
+
 // Finds a field that has left the masks while a similar name has joined them.
-std::string find_typo(const std::vector<std::string>& listed, const component& now) {
+std::string find_typo(const mask_list& listed, const component& now) {
     std::vector<std::string_view> added;
     for (const auto& each : all_hidden_fields(now)) {
-        if (std::ranges::count(listed, field_mark + std::string(each.name)) == 0)
-            added.push_back(each.name);
+        if (!is_listed(listed.fields, each.name)) added.push_back(each.name);
     }
-    for (const std::string_view each : listed) {
-        if (!each.starts_with(field_mark) || is_hidden(now, each.substr(1))) continue;
-        if (const auto similar = base::nearest_of(added, each.substr(1)); !similar.empty())
+    for (const auto& each : listed.fields) {
+        if (is_hidden(now, each)) continue;
+        if (const auto similar = base::nearest_of(added, each); !similar.empty())
             return fmt::format(
                 "a mask now has \"{0}\" in place of \"{1}\", so \"{1}\" would be written; correct "
                 "the name, or hide both for one run",
-                similar, each.substr(1));
+                similar, each);
+    }
+    return {};
+}
+
+bool was_read(const mask_list& listed, const std::string& topic) {
+    return std::ranges::any_of(listed.inputs,
+                               [&](const auto& each) { return patterns_meet(each, topic); });
+}
+
+// Finds a new input that has a masked topic under another prefix, such as that of a second source.
+std::string find_unmasked_twin(const mask_list& listed, const component& now, std::string masked) {
+    std::ranges::replace(masked, '?', '.');
+    const auto rest = masked.substr(prefix_of(masked).size());
+    if (rest.empty() || !was_read(listed, masked)) return {};
+    for (const auto& input : now.from) {
+        const auto twin = prefix_of(input) + rest;
+        const bool is_new = has_wildcard(prefix_of(input)) ? !is_listed(listed.inputs, input)
+                                                           : !was_read(listed, twin);
+        if (!is_new || !patterns_meet(input, twin)) continue;
+        if (const auto lost = find_lost_omission(now, {.former = masked, .now = twin}))
+            return fmt::format(
+                "the sink leaves out {} in {}, but would write it from {}, which the new `from` "
+                "matches; change the mask or filter, or read that topic with another sink",
+                *lost, masked, twin);
     }
     return {};
 }
 
 }  // namespace
 
-std::vector<std::string> list_masks(const component& of) {
-    std::vector<std::string> out;
+mask_list list_masks(const component& of) {
+    mask_list out;
     for (const auto& each : mask_states(of)) {
-        out.push_back(each.cause.empty() ? each.checksum : missed_mark + each.checksum);
-        if (!each.unused.empty()) out.push_back(unused_mark + each.checksum);
+        (each.cause.empty() ? out.reached : out.missed).push_back(each.checksum);
+        if (!each.unused.empty()) out.unused.push_back(each.checksum);
     }
-    if (out.empty()) return out;
+    if (out == mask_list()) return out;
     for (const auto& each : all_hidden_fields(of))
-        out.push_back(field_mark + std::string(each.name));
-    for (const auto& each : of.from)
-        out.push_back(input_mark + each);
+        out.fields.emplace_back(each.name);
+    out.inputs = of.from;
     return out;
 }
 
-std::string check_masks(const std::vector<std::string>& listed, const component& now) {
-    const auto is_listed = [&](const std::string& text) {
-        return std::ranges::count(listed, text) > 0;
-    };
+std::string check_masks(const mask_list& listed, const component& now) {
     // A new input may have the data of the topic that it replaces.
-    const auto is_input = [](const std::string& each) { return each.starts_with(input_mark); };
     const bool has_new_input =
-        std::ranges::any_of(listed, is_input) &&
-        std::ranges::any_of(now.from, [&](const std::string& input) {
-            return std::ranges::none_of(listed, [&](const std::string& each) {
-                return is_input(each) && patterns_meet(each.substr(1), input);
-            });
-        });
+        !listed.inputs.empty() &&
+        !std::ranges::all_of(now.from, [&](const auto& each) { return was_read(listed, each); });
     for (const auto& each : mask_states(now)) {
-        const bool was_reached = is_listed(each.checksum);
+        const bool was_reached = is_listed(listed.reached, each.checksum);
         const bool is_new_miss =
-            was_reached || !(each.is_uncertain || is_listed(missed_mark + each.checksum));
+            was_reached || !(each.is_uncertain || is_listed(listed.missed, each.checksum));
         auto cause = is_new_miss ? each.cause : "";
         if (cause.empty() && has_new_input && was_reached &&
-            !is_listed(unused_mark + each.checksum))
+            !is_listed(listed.unused, each.checksum))
             cause = each.unused;
         if (cause.empty()) continue;
         return cause +
                ", so data that should be left out would be written; change the mask or filter, or "
                "remove it";
+    }
+    for (const auto& mask : masks_of(now)) {
+        if (mask.follows_router || !is_listed(listed.reached, checksum_of(mask.identity))) continue;
+        for (const auto& each : mask.patterns) {
+            if (auto why = find_unmasked_twin(listed, now, each); !why.empty()) return why;
+        }
     }
     return find_typo(listed, now);
 }

@@ -6,13 +6,20 @@
 
 namespace weir::connect::pipeline {
 
-// Checksums of its masks and topic filters, followed by its hidden fields and inputs. A mark before
-// a checksum says that the mask misses its data already, or names none of the inputs. Workers store
-// the list.
-std::vector<std::string> list_masks(const component& of);
+// The first three members have checksums of masks and topic filters. All are empty without those.
+struct mask_list {
+    std::vector<std::string> reached = {};
+    std::vector<std::string> missed = {};  // they miss their data already
+    std::vector<std::string> unused = {};  // they name none of the inputs
+    std::vector<std::string> fields = {};  // that are hidden
+    std::vector<std::string> inputs = {};
+
+    bool operator==(const mask_list&) const = default;
+};
+mask_list list_masks(const component& of);
 
 // Why `now` may not run after a definition with the listed masks; empty if it may. A mask that is
 // not listed counts as new, so a worker with an outdated list refuses the edit too.
-std::string check_masks(const std::vector<std::string>& listed, const component& now);
+std::string check_masks(const mask_list& listed, const component& now);
 
 }  // namespace weir::connect::pipeline

@@ -8,7 +8,6 @@
 
 #include "base/text/ascii.hpp"
 #include "base/text/glob.hpp"
-#include "base/text/java_regex.hpp"
 #include "base/text/lists.hpp"
 #include "connect/pipeline/sink_steps.hpp"
 #include "connect/pipeline/step_facts.hpp"
@@ -23,34 +22,6 @@ bool has_topic_masks(const component& reader) {
     return reader.kind == component_kind::sink &&
            (std::ranges::any_of(reader.smt, tests_topic) ||
             std::ranges::any_of(list_of(reader, "field.exclude.list"), names_topic));
-}
-
-// Nothing if that depends on more than the topic.
-std::optional<bool> applies_to(const component& sink, std::size_t index, const std::string& topic) {
-    const auto& step = sink.smt[index];
-    if (!tests_topic(step)) return true;
-    const auto name = routed_name(std::span(sink.smt).first(index), topic);
-    const auto regex =
-        base::java_regex::of_pattern(kafka::value_of(step.predicate_options, "pattern"));
-    if (!name || !regex) return {};
-    return regex->matches(*name) != step.negate;
-}
-
-// What the sink leaves out of the topic's records: "the field ...", or a step with its options.
-std::set<std::string> omissions_in(const component& sink, const std::string& topic) {
-    std::set<std::string> out;
-    const auto add_field = [&](std::string_view name) {
-        out.insert(fmt::format("the field \"{}\"", name));
-    };
-    for (std::size_t index = 0; index < sink.smt.size(); ++index) {
-        const auto& step = sink.smt[index];
-        if (!applies_to(sink, index, topic).value_or(true)) continue;
-        std::ranges::for_each(hidden_fields(step), add_field);
-        if (is_filter(step) || keeps_listed_fields(step))
-            out.insert(fmt::format("what {} drops", short_type(step.type)));
-    }
-    std::ranges::for_each(excluded_fields_in(sink, topic), add_field);
-    return out;
 }
 
 // In a part such as "shop_*", the table's name may contain the separator too.
@@ -129,15 +100,12 @@ bool reads_topic(const component& sink, const std::string& topic) {
 
 std::string check_sink(const component& sink, const former_topic& former, const std::string& now) {
     if (!reads_topic(sink, former.topic) || !reads_topic(sink, now)) return {};
-    const auto kept = omissions_in(sink, now);
-    for (const auto& each : omissions_in(sink, former.topic)) {
-        if (kept.contains(each)) continue;
-        return fmt::format(
-            "sink.{} leaves out {} in {}, but would write it from {}, the new topic; change or "
-            "remove that mask or filter, and then restart this component",
-            sink.name, each, former.topic, now);
-    }
-    return {};
+    const auto lost = find_lost_omission(sink, {.former = former.topic, .now = now});
+    if (!lost) return {};
+    return fmt::format(
+        "sink.{} leaves out {} in {}, but would write it from {}, the new topic; change or remove "
+        "that mask or filter, and then restart this component",
+        sink.name, *lost, former.topic, now);
 }
 
 std::string check_topics(const component_list& all, const component& writer,

@@ -1,10 +1,14 @@
 #include "connect/pipeline/sink_steps.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "base/crc32c.hpp"
 #include "base/text/ascii.hpp"
+#include "base/text/java_regex.hpp"
 #include "base/text/lists.hpp"
 #include "connect/pipeline/step_facts.hpp"
 #include "connect/pipeline/view_check.hpp"
@@ -16,6 +20,46 @@ bool excludes_topic(const data::transform_step& step, std::string_view topic) {
     if (topic.empty() || !tests_topic(step)) return false;
     const auto pattern = base::regex::compile(kafka::value_of(step.predicate_options, "pattern"));
     return pattern && pattern->matches_whole(topic) == step.negate;
+}
+
+// The items of field.exclude.list that may apply to this input.
+std::vector<std::string> excluded_fields_in(const component& sink, const std::string& topic) {
+    std::vector<std::string> out;
+    const auto routed = routed_name(sink.smt, topic);
+    for (const auto& each : list_of(sink, "field.exclude.list")) {
+        const auto colon = each.find(':');
+        if (colon == each.npos || !routed || each.substr(0, colon) == *routed)
+            out.push_back(each.substr(colon + 1));
+    }
+    return out;
+}
+
+// Nothing if that depends on more than the topic.
+std::optional<bool> applies_to(const component& sink, std::size_t index, const std::string& topic) {
+    const auto& step = sink.smt[index];
+    if (!tests_topic(step)) return true;
+    const auto name = routed_name(std::span(sink.smt).first(index), topic);
+    const auto regex =
+        base::java_regex::of_pattern(kafka::value_of(step.predicate_options, "pattern"));
+    if (!name || !regex) return {};
+    return regex->matches(*name) != step.negate;
+}
+
+// What the sink leaves out of the topic's records: "the field ...", or a step with its options.
+std::set<std::string> omissions_in(const component& sink, const std::string& topic) {
+    std::set<std::string> out;
+    const auto add_field = [&](std::string_view name) {
+        out.insert(fmt::format("the field \"{}\"", name));
+    };
+    for (std::size_t index = 0; index < sink.smt.size(); ++index) {
+        const auto& step = sink.smt[index];
+        if (!applies_to(sink, index, topic).value_or(true)) continue;
+        std::ranges::for_each(hidden_fields(step), add_field);
+        if (is_filter(step) || !kept_fields(step).empty())
+            out.insert(fmt::format("what {} drops", short_type(step.type)));
+    }
+    std::ranges::for_each(excluded_fields_in(sink, topic), add_field);
+    return out;
 }
 
 }  // namespace
@@ -66,22 +110,18 @@ bool writes_input_key(const component& sink, bool is_of_view) {
 bool hides_key_field(const component& sink, std::string_view name) {
     return std::ranges::any_of(sink.smt, [&](const data::transform_step& step) {
         if (!step.type.ends_with("$Key")) return false;
-        const auto is_it = [&](auto each) { return base::trim(each) == name; };
-        const auto kept = kafka::value_of(step.options, "include");
+        const auto kept = kept_fields(step);
         return std::ranges::count(hidden_fields(step), name) > 0 ||
-               (!kept.empty() && std::ranges::none_of(base::split(kept, ','), is_it));
+               (!kept.empty() && std::ranges::count(kept, name) == 0);
     });
 }
 
-std::vector<std::string> excluded_fields_in(const component& sink, const std::string& topic) {
-    std::vector<std::string> out;
-    const auto routed = routed_name(sink.smt, topic);
-    for (const auto& each : list_of(sink, "field.exclude.list")) {
-        const auto colon = each.find(':');
-        if (colon == each.npos || !routed || each.substr(0, colon) == *routed)
-            out.push_back(each.substr(colon + 1));
+std::optional<std::string> find_lost_omission(const component& sink, const topic_change& topics) {
+    const auto kept = omissions_in(sink, topics.now);
+    for (const auto& each : omissions_in(sink, topics.former)) {
+        if (!kept.contains(each)) return each;
     }
-    return out;
+    return std::nullopt;
 }
 
 std::vector<std::string> hidden_inputs(const component& sink, std::string_view topic) {
@@ -92,7 +132,7 @@ std::vector<std::string> hidden_inputs(const component& sink, std::string_view t
         const auto& step = sink.smt[index];
         const auto routed = routed_name(std::span(sink.smt).first(index), std::string(topic));
         if (step.type.ends_with("$Key") || excludes_topic(step, routed.value_or(""))) continue;
-        if (keeps_listed_fields(step)) return {};
+        if (!kept_fields(step).empty()) return {};
         for (auto name : hidden_fields(step)) {
             if (input_names.contains(name)) out.emplace_back(input_names[name]);
             out.emplace_back(name);

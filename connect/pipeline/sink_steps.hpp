@@ -22,8 +22,12 @@ bool has_field_masks(const component& sink);
 bool writes_input_key(const component& sink, bool is_of_view);
 // Whether a step masks or excludes this field of the key.
 bool hides_key_field(const component& sink, std::string_view name);
-// The items of field.exclude.list that may apply to this input.
-std::vector<std::string> excluded_fields_in(const component& sink, const std::string& topic);
+struct topic_change {
+    std::string former;
+    std::string now;
+};
+// Describes what the sink leaves out of the former topic, but would write from the other one.
+std::optional<std::string> find_lost_omission(const component& sink, const topic_change& topics);
 // The fields of the topic's rows that the sink hides. Empty if the sink writes only listed fields,
 // because a renamed one is then left out anyway.
 std::vector<std::string> hidden_inputs(const component& sink, std::string_view topic);

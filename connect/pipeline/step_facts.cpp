@@ -10,6 +10,21 @@
 #include "connect/kafka/client.hpp"
 
 namespace weir::connect::pipeline {
+namespace {
+
+std::vector<std::string_view> fields_in(const data::transform_step& step,
+                                        std::initializer_list<const char*> options) {
+    std::vector<std::string_view> out;
+    if (!hides_values(step)) return out;
+    for (const auto* option : options) {
+        for (const auto item : base::split(kafka::value_of(step.options, option), ',')) {
+            if (!base::trim(item).empty()) out.push_back(base::trim(item));
+        }
+    }
+    return out;
+}
+
+}  // namespace
 
 std::string_view short_type(std::string_view type) {
     return type.substr(type.rfind('.') + 1);
@@ -72,19 +87,11 @@ std::optional<std::string> routed_name(std::span<const data::transform_step> ste
 }
 
 std::vector<std::string_view> hidden_fields(const data::transform_step& step) {
-    std::vector<std::string_view> out;
-    if (!hides_values(step)) return out;
-    for (const auto* option : {"fields", "exclude", "blacklist"}) {
-        for (const auto item : base::split(kafka::value_of(step.options, option), ',')) {
-            if (!base::trim(item).empty()) out.push_back(base::trim(item));
-        }
-    }
-    return out;
+    return fields_in(step, {"fields", "exclude", "blacklist"});
 }
 
-bool keeps_listed_fields(const data::transform_step& step) {
-    return hides_values(step) && (!kafka::value_of(step.options, "include").empty() ||
-                                  !kafka::value_of(step.options, "whitelist").empty());
+std::vector<std::string_view> kept_fields(const data::transform_step& step) {
+    return fields_in(step, {"include", "whitelist"});
 }
 
 std::span<const std::string> list_of(const component& of, std::string_view option) {

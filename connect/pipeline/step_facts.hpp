@@ -23,8 +23,8 @@ bool is_filter(const data::transform_step& step);
 bool tests_topic(const data::transform_step& step);
 // The fields that it masks or excludes.
 std::vector<std::string_view> hidden_fields(const data::transform_step& step);
-// ReplaceField with `include`.
-bool keeps_listed_fields(const data::transform_step& step);
+// The fields in `include` of ReplaceField.
+std::vector<std::string_view> kept_fields(const data::transform_step& step);
 
 // The topic after these steps; nothing if a router's result does not follow from the topic alone.
 std::optional<std::string> routed_name(std::span<const data::transform_step> steps,

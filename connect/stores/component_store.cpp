@@ -63,13 +63,6 @@ std::optional<plugin::component_setting> setting_of(const json& from,
     return out;
 }
 
-std::vector<std::string> texts_of(const json& list) {
-    std::vector<std::string> out;
-    for (const auto& each : list.items())
-        out.emplace_back(each.string());
-    return out;
-}
-
 std::optional<seen_component> component_of(const json& from) {
     seen_component out;
     const auto kind = from["kind"].string();
@@ -79,9 +72,6 @@ std::optional<seen_component> component_of(const json& from) {
     out.group = from["group"].string();
     out.offsets_group = from["offsets_group"].string();
     out.was = from["was"].string();
-    if (from["masks"].is_array()) out.masks = texts_of(from["masks"]);
-    if (from["aliases"].is_array()) out.aliases = texts_of(from["aliases"]);
-    out.outputs = texts_of(from["outputs"]);
     out.type = from["type"].string();
     out.data_dir = from["data_dir"].string();
     out.file = from["file"].string();
@@ -108,9 +98,6 @@ std::string line_of(const std::string& key, const seen_component& of) {
     if (!of.group.empty()) entry.set("group", of.group);
     if (!of.offsets_group.empty()) entry.set("offsets_group", of.offsets_group);
     if (!of.was.empty()) entry.set("was", of.was);
-    if (of.masks) entry.set("masks", json::array_of(*of.masks));
-    if (of.aliases) entry.set("aliases", json::array_of(*of.aliases));
-    if (!of.outputs.empty()) entry.set("outputs", json::array_of(of.outputs));
     return json(key).dump() + ": " + entry.dump();
 }
 

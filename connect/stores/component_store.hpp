@@ -34,10 +34,6 @@ struct seen_component {
     std::string group = {};          // of a stateful transform
     std::string was = {};            // the option
     std::string offsets_group = {};  // of a stateless transform
-    // See pipeline::list_masks(). Earlier releases did not store it.
-    std::optional<std::vector<std::string>> masks = {};
-    std::vector<std::string> outputs = {};                 // see pipeline::named_outputs()
-    std::optional<std::vector<std::string>> aliases = {};  // see pipeline::list_aliases()
 
     // Otherwise only its names are known.
     bool has_run() const { return !type.empty(); }

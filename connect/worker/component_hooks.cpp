@@ -6,7 +6,6 @@
 #include "connect/kafka/builtin/admin.hpp"
 #include "connect/pipeline/difference.hpp"
 #include "connect/pipeline/mask_reach.hpp"
-#include "connect/pipeline/reader_masks.hpp"
 #include "connect/sdk/host_settings.hpp"
 #include "connect/worker/cut_writer.hpp"
 #include "connect/worker/former_rows.hpp"
@@ -53,34 +52,15 @@ call_end announce_removal(const task_setup& setup, const removal& removed,
     return end;
 }
 
-// A component that this worker has not run may have run elsewhere. Only its positions show whether
-// a source is new, so its run checks that.
-std::string check_masks(const task_setup& setup,
-                        const std::optional<stores::seen_component>& before) {
+// Only its positions show whether a source is new, so its run checks the masks of a new source.
+std::string check_masks(const task_setup& setup, bool has_run) {
     const auto& now = *setup.component;
-    if (before && before->has_run())
-        return before->masks ? pipeline::check_masks(*before->masks, now) : "";
+    if (const auto& admit = setup.options->admit_masks) {
+        if (auto why = admit(now); !why.empty()) return why;
+    }
     const bool is_new_sink =
-        now.kind == pipeline::component_kind::sink && !setup.origin.began_earlier;
+        now.kind == pipeline::component_kind::sink && !has_run && !setup.origin.began_earlier;
     return is_new_sink ? pipeline::check_masks({}, now) : "";
-}
-
-std::vector<std::string> outputs_of(const pipeline::component& writer) {
-    std::vector<std::string> out;
-    for (auto& each : pipeline::named_outputs(writer))
-        out.push_back(std::move(each.topic));
-    return out;
-}
-
-std::string check_reader_masks(const task_setup& setup, const stores::seen_component& before) {
-    const auto& check = setup.options->check_reader_masks;
-    const auto& now = *setup.component;
-    const bool has_other_aliases = before.aliases && *before.aliases != pipeline::list_aliases(now);
-    if (!check || (before.outputs == outputs_of(now) && !has_other_aliases)) return {};
-    pipeline::former_output former{.aliases = before.aliases};
-    for (const auto& each : before.outputs)
-        former.topics.push_back({each, each});
-    return check(now, former);
 }
 
 }  // namespace
@@ -92,8 +72,7 @@ call_end component_hooks::prepare(const task_setup& setup) {
     const base::scope_exit turn([&] { end_turn(setup, key); });
     const auto before = store_.find(key);
     auto why = before ? pipeline::check_former_name(before->was, *setup.component) : "";
-    if (why.empty()) why = check_masks(setup, before);
-    if (why.empty() && before) why = check_reader_masks(setup, *before);
+    if (why.empty()) why = check_masks(setup, before && before->has_run());
     if (!why.empty()) return {WEIR_FATAL, std::move(why)};
     const bool is_transform = kind == pipeline::component_kind::transform;
     return is_transform ? switch_state(setup, key) : announce(setup, key);
@@ -102,8 +81,6 @@ call_end component_hooks::prepare(const task_setup& setup) {
 call_end component_hooks::announce(const task_setup& setup, const std::string& key) {
     auto now = stores::seen_of(*setup.component);
     now.began_earlier = setup.origin.began_earlier;
-    now.masks = pipeline::list_masks(*setup.component);
-    now.outputs = outputs_of(*setup.component);
     const auto before = store_.find(key);
     if (before == now) return {};
     call_end end;
@@ -120,8 +97,6 @@ call_end component_hooks::announce(const task_setup& setup, const std::string& k
 call_end component_hooks::switch_state(const task_setup& setup, const std::string& key) {
     auto now = stores::seen_of(*setup.component);
     (setup.component->is_stateful ? now.group : now.offsets_group) = group_of(setup);
-    now.outputs = outputs_of(*setup.component);
-    now.aliases = pipeline::list_aliases(*setup.component);
     const auto before = store_.find(key);
     if (before == now) return {};
     if (before && before->group != now.group && is_state_unused(before->group))

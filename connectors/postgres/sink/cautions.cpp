@@ -80,6 +80,19 @@ std::vector<std::string> cautions_of(const target_table* table, const table_outl
     return out;
 }
 
+std::vector<std::string> excluded_keys_of(const table_outline& source, const sink_options& options,
+                                          std::string_view topic) {
+    std::vector<std::string> out;
+    if (options.excluded.empty() || !options.included.empty()) return out;
+    for (const auto& each : as_configured(source, options, topic).key) {
+        if (!options.writes(topic, each))
+            out.push_back("column " + each + " of topic " + std::string(topic) +
+                          " is written despite field.exclude.list, because it is part of the key; "
+                          "to hide it, use columns.hash in the source");
+    }
+    return out;
+}
+
 std::string exposure_of(const outline_change& change, const sink_options& options,
                         std::string_view topic) {
     if (options.excluded.empty()) return {};

@@ -11,6 +11,10 @@ namespace weir::connectors::postgres {
 std::vector<std::string> cautions_of(const target_table* table, const table_outline* source,
                                      const sink_options& options);
 
+// A warning for each key column in field.exclude.list.
+std::vector<std::string> excluded_keys_of(const table_outline& source, const sink_options& options,
+                                          std::string_view topic);
+
 struct outline_change {
     const table_outline& before;
     const table_outline& now;

@@ -43,6 +43,8 @@ class target_check {
             const auto table = read_target_table(session_, name).value_or(std::nullopt);
             for (const auto& text : cautions_of(table ? &*table : nullptr, &outline, options_))
                 report("warning: " + text);
+            for (const auto& text : excluded_keys_of(outline, options_, each.topic))
+                report("warning: " + text);
             for (const auto& column : each.columns) {
                 const bool is_unique = table && table->index_for({column.name}) != nullptr;
                 if (column.is_hidden && is_unique && std::ranges::count(each.key, column.name) == 0)

@@ -113,7 +113,8 @@ database_result<noted_table*> table_notes::find(const stored_table& feed) {
     const auto filled = has_rows(database_.session(), feed.target);
     if (!filled) return std::unexpected(filled.error());
     if (!is_added && table.is_copy && table.stored.target != feed.target) {
-        if (auto done = move_to(table, feed.target); !done) return std::unexpected(done.error());
+        if (auto done = move_to(table, feed.target, *filled); !done)
+            return std::unexpected(done.error());
     }
     const bool had_rows = std::exchange(table.note.has_rows, *filled);
     if (lacks_note || table.stored.target != feed.target) table.note.is_owned = !*filled;
@@ -149,7 +150,8 @@ database_result<void> table_notes::redefine(noted_table& table, const stored_tab
 }
 
 // After an edit of the option `table`. If the former table is gone, the user has renamed it.
-database_result<void> table_notes::move_to(noted_table& table, const target_name& target) {
+database_result<void> table_notes::move_to(noted_table& table, const target_name& target,
+                                           bool is_filled) {
     auto& note = table.note;
     const auto stays = read_table_version(database_.session(), table.stored.target);
     if (!stays) return std::unexpected(stays.error());
@@ -163,7 +165,8 @@ database_result<void> table_notes::move_to(noted_table& table, const target_name
     if (known) mend(table);
     if (known) note.difference.clear();
     if (known) note.had_other_rows = false;
-    if (known || note.is_reset) return {};
+    // An empty table gets another problem.
+    if (known || note.is_reset || !is_filled) return {};
     return compare_tables(table, target);
 }
 
@@ -173,10 +176,7 @@ database_result<void> table_notes::compare_tables(noted_table& table, const targ
         return each.second.stored.target == target &&
                each.second.note.left_tables.contains(former.text());
     });
-    const auto filled = has_rows(database_.session(), target);
-    if (!filled) return std::unexpected(filled.error());
-    // An empty table gets another problem.
-    if (is_compared || !*filled) return {};
+    if (is_compared) return {};
     const auto is_clone = have_same_rows(database_.session(), {former, target});
     if (!is_clone) return std::unexpected(is_clone.error());
     table.note.had_other_rows |= !*is_clone;

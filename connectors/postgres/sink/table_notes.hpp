@@ -86,7 +86,7 @@ class table_notes {
   private:
     using key = std::tuple<std::string, std::string, std::string>;
 
-    database_result<void> move_to(noted_table& table, const target_name& target);
+    database_result<void> move_to(noted_table& table, const target_name& target, bool is_filled);
     database_result<void> compare_tables(noted_table& table, const target_name& target);
     void outdate_left_tables(noted_table& table);
     database_result<void> watch_former_rows(noted_table& table);

@@ -183,6 +183,10 @@ void table_set::check_field_lists() {
     auto unused = options_.included.empty() ? options_.excluded : options_.included;
     for (const auto& [topic, feeds] : feeds_) {
         for (const auto& feed : feeds) {
+            if (feed.outline) {
+                for (const auto& each : excluded_keys_of(*feed.outline, options_, topic))
+                    warn_once(each);
+            }
             std::erase_if(unused, [&](std::string_view entry) {
                 if (entry.starts_with(topic + ":")) entry.remove_prefix(topic.size() + 1);
                 const auto name = options_.stored_name(entry);

@@ -106,6 +106,22 @@ TEST(check_masks, refuses_an_input_in_place_of_the_masked_topic) {
     EXPECT_EQ(check_masks(list_masks(masking({"shop.orders"})), masking({"cleaned"})), "");
 }
 
+TEST(check_masks, refuses_a_new_input_that_has_the_masked_topic_under_another_prefix) {
+    const auto hiding = [](std::vector<std::string> from, const std::string& regex) {
+        auto out = masking(std::move(from), regex);
+        out.smt[0].options = {{"fields", "email"}};
+        return out;
+    };
+    const auto listed = list_masks(hiding({"shop.*"}, "shop.users"));
+    for (const auto* input : {"store.*", "store.users", "*.users"})
+        EXPECT_NE(check_masks(listed, hiding({"shop.*", input}, "shop.users")), "") << input;
+    EXPECT_EQ(check_masks(listed, hiding({"shop.*", "store.orders"}, "shop.users")), "");
+    auto both = hiding({"shop.*", "store.*"}, "shop.users");
+    EXPECT_EQ(check_masks(list_masks(both), both), "");
+    both.smt.push_back(hiding({}, "store.users").smt[0]);
+    EXPECT_EQ(check_masks(listed, both), "");
+}
+
 TEST(check_masks, refuses_a_similar_name_in_place_of_a_hidden_field) {
     const auto hiding = [](const std::string& fields) {
         auto out = masking({"shop.*"});

@@ -1,0 +1,51 @@
+// mask_history: what the last accepted definition of each component has hidden and written. An edit
+// is compared with it, and a refused edit leaves it unchanged. Pure.
+//
+// Stored as {"version": 1, "components": {"KIND.STATE_NAME": {MEMBER: [TEXT, ...], ...}}}, with the
+// members of mask_list, `outputs` and `aliases`.
+#pragma once
+
+#include <map>
+#include <set>
+
+#include "connect/pipeline/mask_reach.hpp"
+#include "connect/pipeline/stale_readers.hpp"
+
+namespace weir::connect::pipeline {
+
+class mask_history {
+  public:
+    // Starts empty if `saved` is not what take_changed_text() returns.
+    explicit mask_history(std::string_view saved);
+
+    // Why `now` may not run among `all`; empty if it may, or if it has no former definition.
+    std::string check(const component_list& all, const component& now) const;
+    // Like check(). An accepted definition replaces the former one.
+    std::string admit(const component_list& all, const component& now);
+    // A later component with its name is a new one.
+    void note_removal(const component& former);
+    // Admits all components, so that a worker also knows those that run elsewhere, and forgets the
+    // removed ones. Without `is_complete`, some components may not have been loaded yet.
+    void review(const component_list& all, bool is_complete);
+    // The text to save, if anything has changed since the last call.
+    std::optional<std::string> take_changed_text();
+
+  private:
+    struct entry {
+        mask_list masks;
+        std::vector<std::string> outputs;  // see named_outputs()
+        std::vector<std::string> aliases;  // see list_aliases()
+
+        bool operator==(const entry&) const = default;
+    };
+
+    static entry entry_of(const component& of);
+    const entry* find_former(const component_list& all, const component& now) const;
+    void put(const component& of, entry what);
+
+    std::map<std::string, entry> entries_;
+    std::set<std::string> removed_;  // keys; a writer that replaces one of them needs its entry
+    bool has_changed_ = false;
+};
+
+}  // namespace weir::connect::pipeline
