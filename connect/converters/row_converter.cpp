@@ -76,8 +76,8 @@ data::typed_columns surviving_columns(const decoded_record& original, const data
 
 row_converter::row_converter(data::stream_input input) {
     decoder_.set_input(input);
-    constexpr weir_kind kinds[] = {WEIR_STRING, WEIR_MAP,     WEIR_MAP,    WEIR_MAP,
-                                   WEIR_BYTES,  WEIR_BOOLEAN, WEIR_BOOLEAN};
+    constexpr weir_kind kinds[] = {WEIR_STRING, WEIR_MAP,     WEIR_MAP,     WEIR_MAP,
+                                   WEIR_BYTES,  WEIR_BOOLEAN, WEIR_BOOLEAN, WEIR_BOOLEAN};
     data::schema_parts form{.type = WEIR_STRUCT};
     for (const auto name : data::row_form::field_names)
         form.fields.push_back({data::text_of(name), store_.plain(kinds[form.fields.size()], true)});
@@ -139,6 +139,7 @@ data::value row_converter::form_of(const decoded_record& decoded, data::arena& m
     fields[4] = bytes ? data::make_text(WEIR_BYTES, *bytes) : data::make_null();
     fields[5] = data::make_integer(WEIR_BOOLEAN, decoded.not_json.empty() ? 0 : 1);
     fields[6] = data::make_integer(WEIR_BOOLEAN, decoded.is_of_view ? 1 : 0);
+    fields[7] = data::make_integer(WEIR_BOOLEAN, is_captured_ ? 1 : 0);
     if (decoded.schema && decoded.row != nullptr) {
         if (schemas_.size() >= row_schemas_max) schemas_.clear();
         auto& known = schemas_[decoded.schema];

@@ -11,6 +11,8 @@ class row_converter {
   public:
     explicit row_converter(data::stream_input input = data::stream_input::automatic);
 
+    // Sets the field `is_captured` of the following results.
+    void set_captured(bool is_captured) { is_captured_ = is_captured; }
     // Reads the record's value and headers.
     data::value convert(const data::topic_record& record, data::arena& memory);
     // The same for the value that transforms made of it. Unchanged members keep their types.
@@ -35,6 +37,7 @@ class row_converter {
     // What it was derived from, if that row was a struct.
     schema_pointer original_types_;
     schema_pointer struct_types_;
+    bool is_captured_ = false;
 };
 
 }  // namespace weir::connect::converters

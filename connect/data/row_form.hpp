@@ -7,8 +7,8 @@ namespace weir::connect::data {
 
 class row_form {
   public:
-    static constexpr std::string_view field_names[] = {"op",    "row",     "before",    "event",
-                                                       "bytes", "is_text", "is_of_view"};
+    static constexpr std::string_view field_names[] = {
+        "op", "row", "before", "event", "bytes", "is_text", "is_of_view", "is_captured"};
 
     explicit row_form(const value& of) : fields_(of.of.items) {}
 
@@ -20,8 +20,13 @@ class row_form {
     const value& bytes() const { return fields_[4]; }
     bool is_text() const { return fields_[5].of.integer != 0; }
     bool is_of_view() const { return fields_[6].of.integer != 0; }
+    bool is_captured() const { return fields_[7].of.integer != 0; }
 
     bool is_event() const { return !is_null(event()); }
+    // The row of a captured table, after a step such as ExtractNewRecordState.
+    bool is_unwrapped() const {
+        return is_captured() && !is_event() && !is_null(row()) && row().schema != nullptr;
+    }
     bool is_absent() const { return is_null(row()) && !is_event(); }
 
   private:

@@ -13,7 +13,7 @@ namespace weir::connect::herder {
 namespace {
 
 constexpr std::string_view selecting_keys =
-    "sql|smt*|transforms*|predicates*|column*|table*|schema*|from|topics*|was";
+    "sql|smt*|transforms*|predicates*|column*|field*.*list|table*|schema*|from|topics*|was";
 // These are secrets as a whole, but they also name a database.
 constexpr std::string_view database_keys = "dsn|connection.url";
 

@@ -195,7 +195,8 @@ class sink_session {
         if (decoder_.has_transformed_change() || decoded == nullptr)
             return decoder_.has_transformed_change();
         const data::row_form value(decoded->value);
-        return value.is_of_view() || std::string_view("crud").contains(value.op());
+        return value.is_of_view() || value.is_unwrapped() ||
+               std::string_view("crud").contains(value.op());
     }
 
     // A full batch is written on another thread, while this one reads and decodes the next.

@@ -106,6 +106,22 @@ void record_decoder::prepare(part& of, const kafka::message& from) {
     of.configured.set_context({from.topic, of.schema_header});
 }
 
+// Whether a Postgres source of the pipeline wrote the record, given that it has types. With a
+// Connect schema, only a source leaves out the types header.
+bool record_decoder::is_captured(const kafka::message& from) {
+    if (setup_.component->captured_by.empty()) return false;
+    if (!types_headers_.empty())
+        return data::role_in(types_header()) == data::record_role::captured;
+    auto found = table_topics_.find(from.topic);
+    if (found == table_topics_.end()) {
+        const std::string name(from.topic);
+        const auto& ask = setup_.options->shape_of;
+        found =
+            table_topics_.emplace(name, ask && ask(name) == pipeline::topic_shape::one_table).first;
+    }
+    return found->second;
+}
+
 void record_decoder::set_key_row(weir_value& key) {
     if (key.kind == WEIR_STRUCT) {
         const auto text = plain_->to_bytes(key, memory_).value_or(std::nullopt);
@@ -123,6 +139,7 @@ void record_decoder::set_rows(const kafka::message& from, const weir_value* orig
                               weir_record& into) {
     if (key_.form == WEIR_FORM_ROWS) set_key_row(into.key);
     if (value_.form != WEIR_FORM_ROWS) return;
+    value_.rows.set_captured(is_captured(from) || (original != nullptr && changes_rows(*original)));
     data::topic_record stored{.key = text_or_none(bytes_value(from.key)),
                               .value = text_or_none(bytes_value(from.value)),
                               .headers = types_headers_};
@@ -240,7 +257,11 @@ record_decoder::decoded record_decoder::transformed(const kafka::message& from,
     if (!kept)
         return failed_at(errors::stage::transformation, kept.error().transform,
                          kept.error().reason);
-    has_transformed_change_ = changes_rows(*original) || is_of_view(types_headers_);
+    const bool is_typed = !types_headers_.empty() || original->kind == WEIR_STRUCT;
+    const bool is_row = is_typed && !data::is_null(*original) && !is_definition_event(from) &&
+                        data::find_field(*original, "source") == nullptr;
+    has_transformed_change_ =
+        changes_rows(*original) || is_of_view(types_headers_) || (is_row && is_captured(from));
     if (!*kept) return std::nullopt;
     if (drops_reload) {
         const bool are_rows_spread =

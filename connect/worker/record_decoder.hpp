@@ -6,6 +6,7 @@
 
 #include <deque>
 #include <expected>
+#include <map>
 #include <optional>
 #include <set>
 #include <vector>
@@ -69,6 +70,7 @@ class record_decoder {
     void prepare(part& of, const kafka::message& from);
     value_result value_of(const std::optional<base::bytes_view>& from, part& of);
     value_result formed(const weir_value& from, part& of);
+    bool is_captured(const kafka::message& from);
     void set_key_row(weir_value& key);
     void set_rows(const kafka::message& from, const weir_value* original, weir_record& into);
     void set_headers(const kafka::message& from, weir_record& into);
@@ -95,7 +97,8 @@ class record_decoder {
     std::vector<data::record_header> types_headers_;  // of the current record
     const kafka::message* message_ = nullptr;         // the current record
     converters::json_writer json_{converters::readable_json};
-    std::set<std::string, std::less<>> undecoded_topics_;  // that have had their warning
+    std::set<std::string, std::less<>> undecoded_topics_;    // that have had their warning
+    std::map<std::string, bool, std::less<>> table_topics_;  // see is_captured()
     data::arena memory_;
 };
 

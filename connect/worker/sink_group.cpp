@@ -157,9 +157,11 @@ void sink_group::note_change(const kafka::message& message, const weir_record* d
     if (op == 't') return;  // it counts only if a step drops it
     const bool adds_route = decoded != nullptr && !std::exchange(topic.has_route, true);
     const auto& key_fields = topic.filters.key_fields;
+    const bool may_insert =
+        op == 'c' || op == 'r' ||
+        (op == 0 && decoded != nullptr && data::row_form(decoded->value).is_unwrapped());
     const bool is_filtered =
-        decoded == nullptr || topic.filters.changes_values ||
-        (only_updates_ && (op == 'c' || op == 'r')) ||
+        decoded == nullptr || topic.filters.changes_values || (only_updates_ && may_insert) ||
         (adds_route && !key_fields.empty() && !is_record_key(key_fields, *decoded));
     const bool adds_filters = is_filtered && !std::exchange(topic.has_filters, true);
     if (!adds_filters && !adds_route) return;

@@ -101,11 +101,13 @@ std::ptrdiff_t step_count(const definition& defined, std::string_view type) {
     return count;
 }
 
-// The columns of a source's rules of one kind, under Weir's keys or Debezium's.
+// The columns of a source's rules of one kind, under Weir's keys or Debezium's, or of a sink's
+// list.
 std::set<std::string_view> ruled_columns(const definition& defined, std::string_view rule) {
     std::set<std::string_view> columns;
     for (const auto& [key, value] : defined.config) {
-        if (defined.kind != "source" || !key.starts_with("column") || key.contains('_')) continue;
+        const auto* prefix = defined.kind == "source" ? "column" : "field.";
+        if (!key.starts_with(prefix) || key.contains('_') || value.empty()) continue;
         if (!key.contains(rule) && !(key == "column" && rule == "mask")) continue;
         for (const auto each : base::split(value, ','))
             columns.insert(base::trim(each.substr(each.rfind('=') + 1), " []{}\"'"));

@@ -301,6 +301,11 @@ std::vector<std::string> sink_options::position_columns() const {
     return {"_topic", "_partition", "_offset"};
 }
 
+bool sink_options::replaces_rows() const {
+    if (keys == key_mode::automatic) return inserts > insert_mode::insert;
+    return keys != key_mode::none && keys != key_mode::kafka && inserts != insert_mode::insert;
+}
+
 bool sink_options::writes(std::string_view topic, std::string_view column) const {
     const auto qualified = std::string(topic).append(":").append(column);
     const auto matches = [&](const std::string& each) {

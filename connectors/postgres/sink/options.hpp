@@ -58,6 +58,8 @@ struct sink_options {
     // The columns for a record's topic, partition and offset.
     std::vector<std::string> position_columns() const;
     bool writes(std::string_view topic, std::string_view column) const;
+    // Whether records other than events replace the rows with their keys.
+    bool replaces_rows() const;
     // Why the sink must not write to this table; empty if it may.
     std::string refusal_of(const target_name& target) const;
 };

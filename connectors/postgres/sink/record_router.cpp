@@ -31,13 +31,6 @@ std::string_view reloaded_topic(const weir_record& record) {
     return {};
 }
 
-// Whether records other than events replace the rows with their keys.
-bool replaces_rows(const sink_options& options) {
-    if (options.keys == key_mode::automatic) return options.inserts > insert_mode::insert;
-    return options.keys != key_mode::none && options.keys != key_mode::kafka &&
-           options.inserts != insert_mode::insert;
-}
-
 bool lacks_value(sink_row row, const std::vector<std::size_t>& columns) {
     return std::ranges::any_of(columns,
                                [&](std::size_t each) { return row[each].is != cell_state::text; });
@@ -76,7 +69,7 @@ database_result<void> record_router::add(const weir_record& record, std::size_t 
     const row_form value(record.value);
     const auto key = data::text(row_form(record.key).bytes());
     const auto reloaded = value.is_event() ? "" : reloaded_topic(record);
-    if (!reloaded.empty() && replaces_rows(options_))
+    if (!reloaded.empty() && options_.replaces_rows())
         tables_.notes().note_dropped_truncate(reloaded, record.timestamp_ms);
     if (value.is_absent() && (key.empty() || key == topic.deleted_key)) return {};
     topic.deleted_key.assign(value.op() == 'd' ? key : "");
@@ -86,6 +79,9 @@ database_result<void> record_router::add(const weir_record& record, std::size_t 
     const auto feed = tables_.feed_for({name}, false);
     if (!feed) return std::unexpected(feed.error());
     const routed input{record, index, **feed};
+    if (value.is_unwrapped() && !input.feed.noted->note.is_unwrapped) {
+        if (auto noted = tables_.notes().note_unwrapped(*input.feed.noted); !noted) return noted;
+    }
     // A flat record can describe a delete.
     const auto keys = keys_for(input);
     const bool deletes =

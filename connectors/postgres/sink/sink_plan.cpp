@@ -128,8 +128,8 @@ database_result<sink_state> read_sink_state(sql_session& on, const sink_options&
     if (!notes) return std::unexpected(notes.error());
     out.notes = *notes;
     for (const auto& each : *feeds) {
-        add_feed(each, is_copy(each, options), options, out);
-        out.tables[each.target.quoted()].is_copy |= is_copy(each, options);
+        add_feed(each, is_copy(each, {}, options), options, out);
+        out.tables[each.target.quoted()].is_copy |= is_copy(each, {}, options);
     }
     for (const auto* list : {&*feeds, &*notes}) {
         for (const auto& each : *list) {
@@ -139,9 +139,12 @@ database_result<sink_state> read_sink_state(sql_session& on, const sink_options&
         }
     }
     for (const auto& each : *notes) {
-        const bool is_owned = table_note::from_json(each.definition).is_owned;
-        add_feed(each, is_owned, options, out);
-        out.tables[each.target.quoted()].is_owned |= is_owned;
+        const auto note = table_note::from_json(each.definition);
+        // Only its note shows that such a feed fills a copy.
+        const bool is_unwrapped_copy = note.is_unwrapped && is_copy(each, note, options);
+        add_feed(each, note.is_owned || is_unwrapped_copy, options, out);
+        out.tables[each.target.quoted()].is_owned |= note.is_owned;
+        out.tables[each.target.quoted()].is_copy |= is_unwrapped_copy;
     }
     if (auto found = find_other_sinks(on, options, out); !found)
         return std::unexpected(found.error());
@@ -313,9 +316,11 @@ database_result<void> empty_tables(sql_session& on, const sink_options& options,
 // A reset does not update the tables that the option `table` named earlier, so their list stays.
 std::string restore_left_tables(const sink_options& options, const stored_table& feed) {
     const auto target = options.target_of({feed.topic, feed.source.schema, feed.source.table});
+    const auto former = table_note::from_json(feed.definition);
     table_note kept;
     kept.is_reset = true;
-    kept.left_tables = table_note::from_json(feed.definition).left_tables;
+    kept.is_unwrapped = former.is_unwrapped;
+    kept.left_tables = former.left_tables;
     kept.left_tables.erase(target.text());
     if (kept.left_tables.empty() && target == feed.target) return {};
     std::vector<std::string> values = {options.name,      feed.topic,         feed.source.schema,

@@ -39,6 +39,7 @@ table_note table_note::from_json(const std::string& text) {
     out.origin = from["origin"].string();
     out.is_reloading = from["reloading"].is_true();
     out.has_types = from["types"].is_true();
+    out.is_unwrapped = from["unwrapped"].is_true();
     out.had_other_rows = from["other_rows"].is_true();
     out.has_skipped_truncate = from["skipped_truncate"].is_true();
     out.was_left = from["left"].is_true();
@@ -57,6 +58,7 @@ std::string table_note::json() const {
     if (is_written) out.set("oldest_row_ms", oldest_row_ms);
     if (!writer.empty()) out.set("writer", writer);
     if (!origin.empty()) out.set("origin", origin);
+    if (is_unwrapped) out.set("unwrapped", true);
     if (is_reset) out.set("reset", true);
     if (follows_truncate) out.set("follows_truncate", true);
     if (has_several_writers) out.set("several_writers", true);
@@ -92,9 +94,9 @@ std::string table_note::json() const {
     return out.dump();
 }
 
-bool is_copy(const stored_table& feed, const sink_options& options) {
+bool is_copy(const stored_table& feed, const table_note& note, const sink_options& options) {
     if (options.inserts == insert_mode::insert || options.keys == key_mode::kafka) return false;
-    if (!feed.source.table.empty()) return true;
+    if (!feed.source.table.empty() || (note.is_unwrapped && options.replaces_rows())) return true;
     const auto outline = read_outline(parsed_json(feed.definition));
     return outline && outline->is_view && !outline->key.empty();
 }

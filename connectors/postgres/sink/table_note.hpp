@@ -36,6 +36,7 @@ struct table_note {
     std::string origin = {};       // identifies the writer without its names; empty: not known
     bool is_reloading = false;     // the flaw ends if the running load finishes
     bool has_types = false;        // the feed has had a record with typed columns
+    bool is_unwrapped = false;     // the feed has had rows of a captured table without their events
     bool had_other_rows = false;   // than the table that the option `table` named before
     bool was_left = false;         // `from` has lacked the topic since the feed last ran
     std::string difference = {};   // see table_notes::note_difference()
@@ -48,7 +49,7 @@ struct table_note {
 
 // Whether the table should have exactly the rows of a captured table or of a view. Users may empty
 // other tables.
-bool is_copy(const stored_table& feed, const sink_options& options);
+bool is_copy(const stored_table& feed, const table_note& note, const sink_options& options);
 
 // Why the table differs from its topic although `options` skip less than before, with the remedy.
 // Empty if it does not.

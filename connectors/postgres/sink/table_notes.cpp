@@ -76,7 +76,7 @@ database_result<void> table_notes::load() {
         const auto target = options_.target_of({each.topic, each.source.schema, each.source.table});
         const bool is_checked = topics->dropped.empty() && !topics->read.contains(each.topic) &&
                                 target == each.target && !each.source.table.empty() &&
-                                is_copy(each, options_);
+                                is_copy(each, note, options_);
         tables_[name] = {.stored = std::move(each),
                          .note = std::move(note),
                          .is_copy = is_checked,
@@ -103,7 +103,7 @@ database_result<noted_table*> table_notes::find(const stored_table& feed) {
     const auto name = key_of(feed);
     const auto [place, is_added] = tables_.try_emplace(name);
     auto& table = place->second;
-    table.is_copy = is_copy(feed, options_);
+    table.is_copy = is_copy(feed, table.note, options_);
     const bool is_late = late_topics_.contains(feed.topic) && !feed.source.table.empty();
     const bool lacks_note = is_added || table.note.is_reset;
     if (table.note.was_left && !table.has_left) {
@@ -143,10 +143,15 @@ database_result<noted_table*> table_notes::find(const stored_table& feed) {
 }
 
 database_result<void> table_notes::redefine(noted_table& table, const stored_table& feed) {
-    table.is_copy = is_copy(feed, options_);
+    table.is_copy = is_copy(feed, table.note, options_);
     if (!table.is_copy || !std::exchange(table.began_filled, false)) return {};
     note_change(table);
     return watch_former_rows(table);
+}
+
+database_result<void> table_notes::note_unwrapped(noted_table& table) {
+    set(table, &table_note::is_unwrapped);
+    return table.is_copy ? database_result<void>() : redefine(table, table.stored);
 }
 
 // After an edit of the option `table`. If the former table is gone, the user has renamed it.
@@ -272,7 +277,10 @@ void table_notes::find_former_rows(noted_table& table) {
     const auto began_ms = base::steady_ms();
     if (note.former_before_xid == 0 || table.has_left || began_ms < table.scan_at_ms) return;
     if (!note.former_sink.empty() && !table.has_checked_writers) return;
-    if (!knows_loads_ || std::ranges::count(loads_.loading, table.stored.topic) > 0) return;
+    // Behind a router, nothing in an unwrapped row names its topic in the cut.
+    const bool may_be_loading =
+        note.is_unwrapped ? !loads_.loading.empty() : lists_feed(loads_.loading, table.stored);
+    if (!knows_loads_ || may_be_loading) return;
     const auto rows = database_.session().query(
         "SET LOCAL lock_timeout = '10ms'; SELECT FROM " + table.stored.target.quoted() +
         " WHERE age(xmin) NOT BETWEEN 0 AND age('" + std::to_string(note.former_before_xid) +

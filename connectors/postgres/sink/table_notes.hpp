@@ -49,6 +49,8 @@ class table_notes {
 
     // The feed has a new definition.
     database_result<void> redefine(noted_table& table, const stored_table& feed);
+    // The feed has its first row of a captured table that is not in an event.
+    database_result<void> note_unwrapped(noted_table& table);
     // Before the sink changes the table in a transaction: notices that somebody has emptied it.
     database_result<void> check(noted_table& table);
     // The same for a few tables at a time, between transactions.

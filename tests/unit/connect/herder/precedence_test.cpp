@@ -165,6 +165,15 @@ TEST(hides_more, compares_only_the_rules_and_steps_that_hide_columns) {
     const auto routed = source("smt", "RegexRouter");
     EXPECT_FALSE(hides_more(routed, source("topic", "t")));
     EXPECT_TRUE(hides_more(source("smt", "MaskField$Value"), routed));
+    const auto sink = [&](const char* key, const char* value) {
+        auto out = source(key, value);
+        out.kind = "sink";
+        return out;
+    };
+    for (const auto* key : {"field.exclude.list", "field.include.list"}) {
+        EXPECT_TRUE(hides_more(sink(key, "email"), sink("batch.size", "100")));
+        EXPECT_FALSE(hides_more(sink("batch.size", "100"), sink(key, "email")));
+    }
     EXPECT_FALSE(hides_more(source("smt", "MaskField$Value"),
                             source("transforms.m.type", "org.MaskField$Value")));
     EXPECT_FALSE(
