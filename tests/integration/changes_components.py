@@ -42,6 +42,23 @@ def compare(expected, actual):
     return f"missing {missing}; unexpected {unexpected}"
 
 
+def step_options(alias, step_type, topics=None, **options):
+    """A step of `transforms`. With `topics`, it applies only to those that match."""
+    options = {"type": step_type, **options, **({"predicate": alias} if topics else {})}
+    predicate = {"predicates": alias, f"predicates.{alias}.type": "TopicNameMatches",
+                 f"predicates.{alias}.pattern": topics} if topics else {}
+    return {"transforms": alias, **predicate,
+            **{f"transforms.{alias}.{key}": value for key, value in options.items()}}
+
+
+def merge(*parts):
+    """Later options win, but later steps are appended."""
+    merged = {key: value for each in parts for key, value in each.items()}
+    for key in merged.keys() & {"transforms", "predicates"}:
+        merged[key] = ",".join(each[key] for each in parts if key in each)
+    return merged
+
+
 class Component:
     kind = type = None
     variants = ({},)  # the options between which an edit chooses
@@ -52,6 +69,7 @@ class Component:
         self.history = (Definition(role, role),)  # the last one applies
         self.accepted = None  # the history when the output was last right
         self.remedy_options = {}  # set until the output is right again
+        self.detour = {}  # options that the next check removes
         self.is_present, self.is_paused, self.is_from_rest = True, False, False
         self.missed = frozenset()  # the events that the operator has agreed to do without
 
@@ -84,6 +102,10 @@ class Component:
     def leak(self, site):
         """Returns a hidden value that the output shows, or None."""
 
+    def contents(self, site):
+        """A value that changes when the component writes. Only detours need it."""
+        raise NotImplementedError
+
     def activity(self, site):
         """Maps actions of a plan to numbers that grow when the action happens."""
         return {}
@@ -105,7 +127,8 @@ class Component:
 
     def all_options(self, site):
         was = {"was": self.definition.was} if self.definition.was else {}
-        return {**self.options(site), "retry.backoff": "20ms..200ms", **was, **self.remedy_options}
+        return merge(self.options(site), {"retry.backoff": "20ms..200ms"}, was, self.detour,
+                     self.remedy_options)
 
     def text(self, site):
         return component(self.kind, self.name, self.all_options(site), self.type)
@@ -156,8 +179,7 @@ class Capture(Component):
         if "exact" in site.traits:
             return {"format": "exact", "compact": True}
         if "unwrap" in site.traits:
-            return {"transforms": "row", "transforms.row.type": "ExtractNewRecordState",
-                    "transforms.row.add.fields": "op"}
+            return step_options("row", "ExtractNewRecordState", **{"add.fields": "op"})
         return {"compact": True}
 
     def options(self, site):
@@ -205,6 +227,9 @@ class Capture(Component):
             is_hidden = is_hidden or "****" in value
         return None
 
+    def contents(self, site):
+        return len(site.records(self.topic("public.customers")))
+
     def activity(self, site):
         return {"reloaded": sum('op":"r"' in value for table in self.tables(site)
                                 for _, value in site.records(self.topic(table)))}
@@ -249,8 +274,7 @@ class Replica(Component):
         options = {"from": [capture.topic(f"{self.schema}.*")]}
         if "transforms" in capture.format_options(site):
             options |= {"primary.key.mode": "record_key", "insert.mode": "upsert",
-                        "transforms": "table", "transforms.table.type": "RegexRouter",
-                        "transforms.table.regex": ".*[.](.*)", "transforms.table.replacement": "$1"}
+                        **step_options("table", "RegexRouter", regex=".*[.](.*)", replacement="$1")}
         return options
 
     def options(self, site):
@@ -275,8 +299,13 @@ class Replica(Component):
         return self.leftover(site, expected)
 
     def leftover(self, site, expected):
-        tables = set(tables_of(site, self.target(site), self.schema)) - set(expected)
-        return f"only the target has {sorted(tables)}" if tables else None
+        tables = [each for each in tables_of(site, self.target(site), self.schema)
+                  if each not in expected and "detour_" not in each]
+        return f"only the target has {tables}" if tables else None
+
+    def contents(self, site):
+        target = self.target(site)
+        return [rows_of(site, target, each) for each in tables_of(site, target, self.schema)]
 
     def empty_output(self, site):
         for table in tables_of(site, self.target(site), self.schema):
@@ -342,3 +371,40 @@ class Archive(Component):
     def note_started_anew(self, site):
         super().note_started_anew(site)
         self.restarts += 1
+
+
+class Export(Component):
+    """Writes the customers without their addresses, whatever the source hides. The operator changes
+    the mask only when a message says so."""
+    kind, type = "sink", "file"
+    variants = ("MaskField$Value", "ReplaceField$Value", "rename first")
+
+    def __init__(self, role):
+        super().__init__(role, "capture")
+        self.masked_prefix, self.fields = "capture", "email"
+
+    def options(self, site):
+        capture = site.components["capture"]
+        steps = [] if "unwrap" in site.traits else [step_options("row", "ExtractNewRecordState")]
+        if self.variant == "rename first":
+            steps.append(step_options("rename", "ReplaceField$Value", renames="email:contact"))
+        topics = re.escape(f"{self.masked_prefix}.public.customers")
+        if self.variant == "ReplaceField$Value":
+            steps.append(step_options("hide", self.variant, topics, exclude=self.fields))
+        else:
+            steps.append(step_options("hide", "MaskField$Value", topics, fields=self.fields))
+        path = f"{site.nodes.files}/{self.output}/" + "{topic}-{partition}-{offset}.jsonl"
+        return merge({"from": [capture.topic("public.customers")], "path": path,
+                      "roll.idle": "100ms"}, *steps)
+
+    def lines(self, site):
+        return [line for path in glob.glob(f"{site.nodes.files}/{self.output}/*.jsonl")
+                for line in read_text(path).splitlines()]
+
+    def mistake(self, site):
+        written = {(json.loads(each) or {}).get("id") for each in self.lines(site)}
+        return compare([each for each, in site.sql("select id from customers")
+                        if each not in written], [])
+
+    def leak(self, site):
+        return next((each for each in self.lines(site) if "private-" in each), None)

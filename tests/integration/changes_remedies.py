@@ -51,6 +51,11 @@ def set_on_gap(site, component, found):
     redeploy(site, component)
 
 
+def change_mask(site, sink, _):
+    sink.masked_prefix, sink.fields = site.components["capture"].output, "email,contact"
+    redeploy(site, sink)
+
+
 def run_in_target(site, sink, found):
     site.server.sql(found[0], sink.target(site))
     restart(site, sink)
@@ -74,6 +79,11 @@ def snapshot_and_reset(site, view, found):
     reset(site, view, found)
 
 
+def snapshot_and_accept(site, view, found):
+    take_snapshot(site, view, found)
+    set_on_gap(site, view, found)
+
+
 def delete_state(site, view, _):
     site.delete_topic(f"weir-state.connect-{view.definition.state_name}")
     site.delete_topic(view.output)
@@ -84,7 +94,9 @@ def delete_state(site, view, _):
 # A pattern in a message and what its reader does.
 REMEDIES = (
     (r'was = "([\w-]+)"', set_was),
+    (r"change the mask or filter|hide its new name too", change_mask),
     (r"weir snapshot.*then run `weir reset ([\w-]+)", snapshot_and_reset),
+    (r'weir snapshot.*then set on_gap = "(accept)"', snapshot_and_accept),
     (r"(DELETE FROM|ALTER TABLE) [^;]+;", run_in_target),
     (r"pg_drop_replication_slot\('(\w+)'\)|slot \"(\w+)\".*drop that slot", drop_slot),
     (r'on_gap = "(resnapshot|accept)"', set_on_gap),

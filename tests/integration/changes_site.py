@@ -16,7 +16,8 @@ SCHEMA = """
 create type plan as enum ('free', 'pro');
 create table members(id int primary key, name text, plan plan);
 create table customers(id int primary key, name text, email text);
-create table orders(id int primary key, customer_id int, amount int, state text, note text);
+create table orders(id int primary key, customer_id int, amount int, state text, note text,
+                    cents numeric(20));
 insert into members select id, 'member' || id, 'free' from generate_series(1, 2) id;
 insert into customers select id, 'name' || id, 'private-0' from generate_series(1, 3) id;
 insert into orders select id, id % 3 + 1, id * 10, 'open', 'note' from generate_series(1, 5) id;

@@ -4,7 +4,15 @@ script is a script."""
 import collections
 import copy as copying
 
-from changes_components import Archive, Capture, Replica, StockCapture, ViewReplica, tables_of
+from changes_components import (
+    Archive,
+    Capture,
+    Export,
+    Replica,
+    StockCapture,
+    ViewReplica,
+    tables_of,
+)
 from changes_nodes import Rejected
 from changes_views import all_views
 from node import wait_for
@@ -27,7 +35,7 @@ def all_components():
     """Each component comes after its inputs."""
     return [Capture("capture"), StockCapture("stock"), *all_views(),
             Replica("replica", "capture", "public"), Replica("mirror", "stock", "stock"),
-            ViewReplica("report", "totals"), Archive("archive")]
+            ViewReplica("report", "totals"), Archive("archive"), Export("export")]
 
 
 ROLES = tuple(each.role for each in all_components())
@@ -59,15 +67,14 @@ def perform(site, text):
             site.deploy()
 
 
-@step("traffic", "insert", "update", "delete")
-def write(site, action):
+def statements_of(site, action):
     number = site.next_id()
     stock = [table for table in tables_of(site, site.source, "stock") if "_part" not in table]
     statements = {
         "insert": [f"insert into customers values ({number}, 'name{number % 4}', "
                    f"'private-{number}')",
-                   f"insert into orders(id, customer_id, amount, state) "
-                   f"values ({number}, {number}, {number % 50 + 10}, 'open')",
+                   f"insert into orders(id, customer_id, amount, state, cents) "
+                   f"values ({number}, {number}, {number % 50 + 10}, 'open', {2**60 + number})",
                    *(f"insert into {each}(id, quantity) values ({number}, 1)" for each in stock)],
         "update": [f"update orders set state = 'state{number % 3}', amount = {number % 50} "
                    f"where id % 2 = {number % 2}",
@@ -76,7 +83,12 @@ def write(site, action):
         "delete": [f"delete from {each} where id = (select min(id) from {each})"
                    for each in ("orders", *stock)],
     }
-    site.sql(";".join(statements[action]))
+    return statements[action]
+
+
+@step("traffic", "insert", "update", "delete")
+def write(site, action):
+    site.sql(";".join(statements_of(site, action)))
 
 
 @step("traffic", "a", "b")
@@ -101,6 +113,10 @@ def reload(site):
 def check(site):
     """Ends all that is under way, and asks the referee. Every output gets new rows, so one that is
     right has caught up. The events close an hour and begin the next."""
+    for each in site.components.values():
+        if each.detour:
+            each.detour = {}
+            site.deploy(each.name if each.is_present else None)
     site.nodes.finish_rollout()
     site.nodes.start()
     for each in site.present():
@@ -273,7 +289,7 @@ def reset(site, component):
         site.referee.plans.reset(component)
 
 
-@step("resets", "capture", "stock", "replica", "mirror", "report", "archive")
+@step("resets", "capture", "stock", "replica", "mirror", "report", "archive", "export")
 def delete_offsets(site, component):
     if component.is_present:
         site.nodes.suspend(component.name, "stop")

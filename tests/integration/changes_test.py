@@ -9,6 +9,7 @@ import random
 import sys
 import time
 
+import changes_detours  # noqa: F401 (registers its steps)
 import changes_migrations  # noqa: F401 (registers its steps)
 import changes_mishaps  # noqa: F401 (registers its steps)
 from changes_nodes import Rejected
