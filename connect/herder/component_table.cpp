@@ -70,16 +70,22 @@ void component_table::set_file(file_content file) {
         if (entries_[name] != each) continue;
         entries_.erase(name);
         graph_->erase(name);
-        const auto is_successor = [&](const local_ptr& other) {
-            return other->component->state_name() == each->component->state_name();
-        };
-        if (std::ranges::none_of(of_file_, is_successor)) edits_.note_removal(each);
+        note_removal(each);
     }
     loader_ = std::move(file.loader);
     queue_again(false);
     edits_.note_change();
     has_queued_ = true;
     queued_.notify_all();
+}
+
+// A component that is renamed with `was` keeps its history.
+void component_table::note_removal(const local_ptr& former) {
+    const auto is_successor = [&](const auto& each) {
+        return each.second->component->state_name() == former->component->state_name();
+    };
+    if (std::ranges::none_of(entries_, is_successor)) edits_.note_removal(former);
+    edits_.note_change();
 }
 
 void component_table::queue_again(bool only_failed) {
@@ -110,7 +116,7 @@ local_ptr component_table::unload(const std::string& name) {
     auto out = std::move(found->second);
     entries_.erase(found);
     graph_->erase(name);
-    edits_.note_removal(out);
+    note_removal(out);
     has_queued_ = true;
     queued_.notify_all();
     return out;
@@ -417,8 +423,10 @@ void component_table::run() {
         save_sink_files(lock);
         review_conflicts();
         if (deadline::clock::now() >= edits_.due_at()) {
+            const auto has_failed = [](const auto& each) { return !each.second->failure.empty(); };
+            const bool has_failures = std::ranges::any_of(entries_, has_failed);
             lock.unlock();
-            edits_.review([this] { return loaded(); });
+            edits_.review([this] { return loaded(); }, has_failures);
             lock.lock();
         }
         auto until = running_.empty() ? retry_at : deadline_after(quick_load_max / 4);

@@ -75,6 +75,7 @@ class component_table {
     loaded_list take_ended_loads();
     void add_hung_loads(loaded_list& into) const;
     bool has_quick_loads() const;
+    void note_removal(const local_ptr& former);
     void queue_again(bool only_failed);
     void install(const loaded_list& batch);
     void note_late_loads();

@@ -59,7 +59,6 @@ void edit_watch::note_change() {
 void edit_watch::note_removal(local_ptr former) {
     const std::lock_guard lock(mutex_);
     removed_.push_back(std::move(former));
-    has_changed_ = true;
 }
 
 // The caller holds masks_mutex_.
@@ -75,7 +74,7 @@ deadline edit_watch::due_at() const {
     return reviewed_at_ < complete_at_ ? complete_at_ : deadline::max();
 }
 
-void edit_watch::review(const load_function& load) {
+void edit_watch::review(const load_function& load, bool has_failures) {
     const auto now = deadline::clock::now();
     std::unique_lock lock(mutex_);
     has_changed_ = false;
@@ -85,7 +84,7 @@ void edit_watch::review(const load_function& load) {
     const auto owners = load();
     apply_removals();
     const auto all = components_in(owners);
-    masks_.review(all, now >= complete_at_);
+    masks_.review(all, now >= complete_at_ && !has_failures);
     save(masks_file, masks_.take_changed_text());
     masks_lock.unlock();
     auto found = outputs_.review(all, now >= complete_at_);

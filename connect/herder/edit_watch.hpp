@@ -24,8 +24,8 @@ class edit_watch {
     deadline due_at() const;
     // Returns all components.
     using load_function = std::function<std::vector<local_ptr>()>;
-    // Writes the files.
-    void review(const load_function& load);
+    // Writes the files. With `has_failures`, `load` lacks components that could not be loaded.
+    void review(const load_function& load, bool has_failures);
     std::vector<std::string> problems() const;
 
     // See pipeline::mask_history.

@@ -6,6 +6,7 @@
 
 #include "base/crc32c.hpp"
 #include "base/text/ascii.hpp"
+#include "base/text/glob.hpp"
 #include "base/text/java_regex.hpp"
 #include "base/text/lists.hpp"
 #include "base/text/nearest_name.hpp"
@@ -245,9 +246,8 @@ std::string find_unmasked_twin(const mask_list& listed, const component& now, st
     if (rest.empty() || !was_read(listed, masked)) return {};
     for (const auto& input : now.from) {
         const auto twin = prefix_of(input) + rest;
-        const bool is_new = has_wildcard(prefix_of(input)) ? !is_listed(listed.inputs, input)
-                                                           : !was_read(listed, twin);
-        if (!is_new || !patterns_meet(input, twin)) continue;
+        const auto covers_it = [&](const auto& former) { return base::glob_matches(former, twin); };
+        if (!patterns_meet(input, twin) || std::ranges::any_of(listed.inputs, covers_it)) continue;
         if (const auto lost = find_lost_omission(now, {.former = masked, .now = twin}))
             return fmt::format(
                 "the sink leaves out {} in {}, but would write it from {}, which the new `from` "

@@ -258,8 +258,10 @@ record_decoder::decoded record_decoder::transformed(const kafka::message& from,
         return failed_at(errors::stage::transformation, kept.error().transform,
                          kept.error().reason);
     const bool is_typed = !types_headers_.empty() || original->kind == WEIR_STRUCT;
-    const bool is_row = is_typed && !data::is_null(*original) && !is_definition_event(from) &&
-                        data::find_field(*original, "source") == nullptr;
+    const bool is_event =
+        !operation_of(*original).empty() && data::find_field(*original, "source") != nullptr;
+    const bool is_row =
+        is_typed && !data::is_null(*original) && !is_event && !is_definition_event(from);
     has_transformed_change_ =
         changes_rows(*original) || is_of_view(types_headers_) || (is_row && is_captured(from));
     if (!*kept) return std::nullopt;

@@ -229,6 +229,7 @@ sink_options read_sink_options(const sdk::settings& given) {
     sink_options out{
         .name = given.component(),
         .inputs = given.inputs(),
+        .is_only_task = given.task_count() <= 1,
         .state_schema = given.text("state_schema"),
         .keys = key_mode{choice_of(given.text("primary.key.mode"),
                                    "|none|record_key|record_value|kafka")},

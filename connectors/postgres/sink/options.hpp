@@ -34,6 +34,7 @@ enum class topic_naming : std::uint8_t { flat, normalized, qualified };
 struct sink_options {
     std::string name;
     std::vector<std::string> inputs = {};  // the option `from`; empty if the host does not pass it
+    bool is_only_task = true;
     connection_options connection;
     target_name table;  // templates
     std::string state_schema;

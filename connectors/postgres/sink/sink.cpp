@@ -20,7 +20,6 @@ postgres_sink::postgres_sink(sdk::host host, const sdk::settings& given)
     : host_(host),
       options_(read_sink_options(given)),
       tolerates_(given.tolerates_bad_records()),
-      is_only_task_(given.task_count() <= 1),
       tables_(database_, options_, host, tolerates_),
       router_(tables_, options_, host) {}
 
@@ -123,7 +122,8 @@ sdk::outcome postgres_sink::close(std::span<const weir_partition> partitions) {
 
 sdk::outcome postgres_sink::put(std::span<const weir_record> records,
                                 std::span<weir_result> results) {
-    if (!is_only_task_ && has_events(records)) return sdk::fatal("change events require tasks = 1");
+    if (!options_.is_only_task && has_events(records))
+        return sdk::fatal("change events require tasks = 1");
     auto done = connect();
     if (!done) return outcome_of(done);
     tables_.report().rejected.clear();

@@ -36,7 +36,6 @@ class postgres_sink final : public sdk::sink {
     sdk::host host_;
     sink_options options_;
     bool tolerates_;
-    bool is_only_task_;
     target_database database_{options_};
     table_set tables_;
     record_router router_;

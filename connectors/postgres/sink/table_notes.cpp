@@ -30,7 +30,11 @@ bool lists_feed(const std::vector<std::string>& topics, const stored_table& feed
 }
 
 // The load of an empty table looks like a load whose condition matches no row.
-std::string snapshot_advice(const stored_table& feed) {
+std::string snapshot_advice(const stored_table& feed, const sink_options& options) {
+    // The sink cannot tell the unwrapped rows of a load from changes.
+    if (feed.source.table.empty())
+        return "; delete the topic, run `weir snapshot` for its table, and then `weir reset " +
+               options.name + "`";
     return "; run `weir snapshot` for " + feed.source.text() +
            " of its source, or if that table is empty, reset the source";
 }
@@ -71,12 +75,12 @@ database_result<void> table_notes::load() {
         const auto name = key_of(each);
         if (!note.flaw.empty()) flawed_.insert(name);
         if (has_left && !std::exchange(note.was_left, true)) changed_.insert(name);
-        // Behind a router, find() runs only at a topic's first record, so check the copy without
-        // it. Do not if `from` has lost a topic, because that may be this one.
+        // Behind a router, and for unwrapped rows, find() runs only at a topic's first record, so
+        // check the copy without it. Do not if `from` has lost a topic, which may be this one.
         const auto target = options_.target_of({each.topic, each.source.schema, each.source.table});
-        const bool is_checked = topics->dropped.empty() && !topics->read.contains(each.topic) &&
-                                target == each.target && !each.source.table.empty() &&
-                                is_copy(each, note, options_);
+        const bool is_routed = !topics->read.contains(each.topic) && !each.source.table.empty();
+        const bool is_checked = topics->dropped.empty() && (is_routed || note.is_unwrapped) &&
+                                target == each.target && is_copy(each, note, options_);
         tables_[name] = {.stored = std::move(each),
                          .note = std::move(note),
                          .is_copy = is_checked,
@@ -104,7 +108,7 @@ database_result<noted_table*> table_notes::find(const stored_table& feed) {
     const auto [place, is_added] = tables_.try_emplace(name);
     auto& table = place->second;
     table.is_copy = is_copy(feed, table.note, options_);
-    const bool is_late = late_topics_.contains(feed.topic) && !feed.source.table.empty();
+    const bool is_late = begins_late(feed, table.note);
     const bool lacks_note = is_added || table.note.is_reset;
     if (table.note.was_left && !table.has_left) {
         if (auto done = note_return(table); !done) return std::unexpected(done.error());
@@ -133,9 +137,7 @@ database_result<noted_table*> table_notes::find(const stored_table& feed) {
     }
     if (*filled || !table.is_copy) return &table;
     if (is_late) {
-        set_flaw(table, "table " + feed.target.text() +
-                            " lacks the rows that retention has removed from topic " + feed.topic +
-                            snapshot_advice(feed));
+        note_late_begin(table);
     } else if (had_rows) {
         note_emptied(table);
     }
@@ -151,7 +153,26 @@ database_result<void> table_notes::redefine(noted_table& table, const stored_tab
 
 database_result<void> table_notes::note_unwrapped(noted_table& table) {
     set(table, &table_note::is_unwrapped);
-    return table.is_copy ? database_result<void>() : redefine(table, table.stored);
+    if (table.is_copy) return {};
+    auto done = redefine(table, table.stored);
+    if (table.is_copy && table.began_empty && begins_late(table.stored, table.note))
+        note_late_begin(table);
+    return done;
+}
+
+bool table_notes::begins_late(const stored_table& feed, const table_note& note) const {
+    if (!note.is_unwrapped) return late_topics_.contains(feed.topic) && !feed.source.table.empty();
+    // The usual router takes the prefix off.
+    return std::ranges::any_of(late_topics_, [&](const std::string& each) {
+        return each == feed.topic || each.ends_with("." + feed.topic);
+    });
+}
+
+void table_notes::note_late_begin(noted_table& table) {
+    const auto& feed = table.stored;
+    set_flaw(table, "table " + feed.target.text() +
+                        " lacks the rows that retention has removed from topic " + feed.topic +
+                        snapshot_advice(feed, options_));
 }
 
 // After an edit of the option `table`. If the former table is gone, the user has renamed it.
@@ -355,7 +376,7 @@ void table_notes::note_dropped_truncate(std::string_view topic, std::int64_t tru
 void table_notes::note_key_loss(noted_table& table) {
     const auto& feed = table.stored;
     set_flaw(table, "table " + feed.target.text() + " lacks the rows that topic " + feed.topic +
-                        " has only with a former key" + snapshot_advice(feed));
+                        " has only with a former key" + snapshot_advice(feed, options_));
 }
 
 void table_notes::note_change(const noted_table& table) {
@@ -436,8 +457,14 @@ void table_notes::mend(noted_table& table) {
     flawed_.erase(key_of(table.stored));
 }
 
+// With several tasks, another one may have deleted the last row.
+bool table_notes::must_have_rows(const noted_table& table) const {
+    return table.is_copy && table.note.has_rows &&
+           (options_.is_only_task || !table.note.is_unwrapped);
+}
+
 database_result<void> table_notes::check(noted_table& table) {
-    if (!table.is_copy || !table.note.has_rows) return {};
+    if (!must_have_rows(table)) return {};
     const auto filled = has_rows(database_.session(), table.stored.target);
     if (!filled) return std::unexpected(filled.error());
     if (!*filled) note_emptied(table);
@@ -453,7 +480,7 @@ database_result<void> table_notes::check_some() {
         checked_ = next->first;
         auto& table = next->second;
         find_former_rows(table);
-        if (!table.is_copy || !table.note.has_rows) continue;
+        if (!must_have_rows(table)) continue;
         check_writers(table);
         // A locked table must not hold up the others. It is checked the next time.
         const auto filled =

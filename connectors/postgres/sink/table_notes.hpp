@@ -89,6 +89,9 @@ class table_notes {
     using key = std::tuple<std::string, std::string, std::string>;
 
     database_result<void> move_to(noted_table& table, const target_name& target, bool is_filled);
+    bool begins_late(const stored_table& feed, const table_note& note) const;
+    void note_late_begin(noted_table& table);
+    bool must_have_rows(const noted_table& table) const;
     database_result<void> compare_tables(noted_table& table, const target_name& target);
     void outdate_left_tables(noted_table& table);
     database_result<void> watch_former_rows(noted_table& table);

@@ -116,6 +116,8 @@ TEST(check_masks, refuses_a_new_input_that_has_the_masked_topic_under_another_pr
     for (const auto* input : {"store.*", "store.users", "*.users"})
         EXPECT_NE(check_masks(listed, hiding({"shop.*", input}, "shop.users")), "") << input;
     EXPECT_EQ(check_masks(listed, hiding({"shop.*", "store.orders"}, "shop.users")), "");
+    const auto wide = list_masks(hiding({"shop*"}, "shop.users"));
+    EXPECT_EQ(check_masks(wide, hiding({"shop*.*"}, "shop.users")), "");
     auto both = hiding({"shop.*", "store.*"}, "shop.users");
     EXPECT_EQ(check_masks(list_masks(both), both), "");
     both.smt.push_back(hiding({}, "store.users").smt[0]);
