@@ -66,6 +66,7 @@ std::string describe_key_steps(const std::vector<data::transform_step>& steps) {
         const bool drops_tombstones = is_filter(step) && step.predicate.ends_with("Tombstone");
         if (may_unwrap(step)) entry.set("truncates", true);
         if (rewrites_deletes(step)) entry.set("rewrites", true);
+        if (needs_tombstones(step)) entry.set("needs_tombstones", true);
         if (leaves_out_deletes(step) || (drops_tombstones && unwraps)) {
             entry.set("deletes", true);
         } else if (changes_values(step) || (is_filter(step) && !drops_tombstones)) {

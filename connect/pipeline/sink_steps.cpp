@@ -89,6 +89,18 @@ sink_filters filters_of(const component& sink, std::string_view topic) {
     return out;
 }
 
+std::uint32_t decoding_checksum(const component& sink) {
+    std::string text;
+    for (const auto* each : {&sink.key_converter, &sink.value_converter})
+        text += fmt::format("{}|{}|", each->name, each->decimal_format);
+    for (const auto* each : {"insert.mode", "primary.key.mode"})
+        text += fmt::format("{}|", sink.settings.text(each));
+    text += base::join(list_of(sink, "primary.key.fields"), ",");
+    for (const auto& each : sink.smt)
+        text += step_text(each, true);
+    return base::crc32c(base::as_bytes(text)) | 1U;
+}
+
 bool has_field_masks(const component& sink) {
     return sink.kind == component_kind::sink && (std::ranges::any_of(sink.smt, hides_values) ||
                                                  !list_of(sink, "field.exclude.list").empty() ||

@@ -16,6 +16,9 @@ struct sink_filters {
 // Steps whose predicate excludes `topic` do not count. Without a topic, all count.
 sink_filters filters_of(const component& sink, std::string_view topic = {});
 
+// Of the options that decide which records are bad. Never 0. Sinks store it, as the one above.
+std::uint32_t decoding_checksum(const component& sink);
+
 // Whether it is a sink that masks or leaves out fields.
 bool has_field_masks(const component& sink);
 // Whether it is a Postgres sink that writes all fields of a record's key as columns.

@@ -8,6 +8,7 @@
 #include "base/text/java_regex.hpp"
 #include "base/text/lists.hpp"
 #include "connect/kafka/client.hpp"
+#include "connect/pipeline/view_check.hpp"
 
 namespace weir::connect::pipeline {
 namespace {
@@ -61,6 +62,15 @@ bool changes_values(const data::transform_step& step) {
 
 bool is_filter(const data::transform_step& step) {
     return short_type(step.type).starts_with("Filter");
+}
+
+bool needs_tombstones(const data::transform_step& step) {
+    const auto option = [&](std::string_view name) {
+        return base::lower(kafka::value_of(step.options, name));
+    };
+    if (!may_unwrap(step) || !option("delete.tombstone.handling.mode").empty()) return false;
+    const auto mode = option("delete.handling.mode");
+    return option("drop.tombstones") == "false" && (mode.empty() || mode == "drop");
 }
 
 bool tests_topic(const data::transform_step& step) {

@@ -19,6 +19,8 @@ bool hides_values(const data::transform_step& step);
 // Those, and all other steps after which a row may have other values, such as Cast.
 bool changes_values(const data::transform_step& step);
 bool is_filter(const data::transform_step& step);
+// Whether it unwraps events, drops those of deletes, and keeps their tombstones.
+bool needs_tombstones(const data::transform_step& step);
 // Whether its predicate is TopicNameMatches.
 bool tests_topic(const data::transform_step& step);
 // The fields that it masks or excludes.

@@ -1,6 +1,6 @@
 weir_library(weir_worker_core core/supervision.cpp core/offset_tracker.cpp core/sink_progress.cpp
   core/lasting_problem.cpp core/lost_input.cpp core/step_queues.cpp core/cut_reader.cpp
-  core/stream_order.cpp core/field_history.cpp
+  core/stream_order.cpp core/delete_pairs.cpp core/field_history.cpp
   COLD core/cut_format.cpp core/step_schedule.cpp core/silence.cpp core/memory_ledger.cpp
        core/commit_mark.cpp
        core/table_topics.cpp core/offset_note.cpp core/change_lists.cpp

@@ -218,6 +218,7 @@ class sink_session {
                 const auto* decoded = *record ? &**record : nullptr;
                 if (reports_.group.follows_edits() && is_change(decoded))
                     reports_.group.note_change(message, decoded);
+                reports_.group.note_record(message, decoder_.original_kind(), decoded == nullptr);
                 if (decoded == nullptr) continue;
                 if (auto checked = reports_.masks.check(message, decoder_); !checked)
                     return stop_at(message, std::move(checked));
@@ -268,7 +269,9 @@ class sink_session {
     }
 
     read_result settle(const kafka::message& message, errors::failure why) {
-        return stop_at(message, letters_.settle(message, std::move(why)));
+        auto settled = letters_.settle(message, std::move(why));
+        if (settled) reports_.group.note_bad_record(message);
+        return stop_at(message, std::move(settled));
     }
 
     // After a lasting failure, the steps before the message are still committed.

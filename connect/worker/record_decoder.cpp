@@ -264,6 +264,9 @@ record_decoder::decoded record_decoder::transformed(const kafka::message& from,
         is_typed && !data::is_null(*original) && !is_event && !is_definition_event(from);
     has_transformed_change_ =
         changes_rows(*original) || is_of_view(types_headers_) || (is_row && is_captured(from));
+    if (data::is_null(*original)) original_kind_ = core::record_kind::tombstone;
+    if (is_event && operation_of(*original) == "d")
+        original_kind_ = core::record_kind::delete_event;
     if (!*kept) return std::nullopt;
     if (drops_reload) {
         const bool are_rows_spread =
@@ -293,6 +296,7 @@ record_decoder::decoded record_decoder::transformed(const kafka::message& from,
 record_decoder::decoded record_decoder::attempt(const kafka::message& from) {
     message_ = &from;
     has_transformed_change_ = false;
+    original_kind_ = core::record_kind::other;
     weir_record record = {};
     record.topic = data::text_of(from.topic);
     record.partition = from.partition;

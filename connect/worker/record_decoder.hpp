@@ -16,6 +16,7 @@
 #include "connect/converters/row_converter.hpp"
 #include "connect/data/schema.hpp"
 #include "connect/kafka/consumer.hpp"
+#include "connect/worker/core/delete_pairs.hpp"
 #include "connect/worker/record_encoder.hpp"
 
 namespace weir::connect::worker {
@@ -33,6 +34,8 @@ class record_decoder {
     std::expected<std::optional<weir_record>, errors::failure> decode(const kafka::message& from);
     // Whether the sink has transforms, and the last record was the change of a row before them.
     bool has_transformed_change() const { return has_transformed_change_; }
+    // Of the last record before the transforms; `other` without transforms.
+    core::record_kind original_kind() const { return original_kind_; }
     // The value of the last record before the transforms, for mask_watch. Without transforms it is
     // null for change events and the rows of views, whose columns the sink itself compares.
     const weir_value& original() const { return original_; }
@@ -89,6 +92,7 @@ class record_decoder {
     part value_;
     bool announces_reloads_ = false;
     bool has_transformed_change_ = false;
+    core::record_kind original_kind_ = core::record_kind::other;
     weir_value original_ = data::make_null();
     weir_value original_key_ = data::make_null();
     // `auto` without a registry: writes WEIR_FORM_PLAIN and decoded Avro, and reads Weir's own

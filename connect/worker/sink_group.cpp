@@ -9,6 +9,7 @@
 #include "base/time/clock.hpp"
 #include "connect/data/row_form.hpp"
 #include "connect/kafka/offsets.hpp"
+#include "connect/pipeline/step_facts.hpp"
 #include "connect/worker/plugin_task.hpp"
 
 namespace weir::connect::worker {
@@ -34,7 +35,22 @@ bool is_record_key(const std::vector<std::string>& fields, const weir_record& re
                                [&](const auto& each) { return data::find_field(key, each); });
 }
 
+bool applies_deletes(const pipeline::component& sink) {
+    const auto* deletes = sink.settings.find("delete.enabled");
+    return deletes == nullptr || deletes->integer != 0;
+}
+
 }  // namespace
+
+sink_group::sink_group(const task_setup& setup, cut_input& input)
+    : setup_(setup),
+      input_(input),
+      reader_(*setup.options),
+      needs_tombstones_(applies_deletes(*setup.component) &&
+                        setup.component->settings.text("insert.mode") != "insert" &&
+                        std::ranges::any_of(setup.component->smt, pipeline::needs_tombstones)),
+      may_drop_tombstones_(is_captured_ &&
+                           std::ranges::any_of(setup.component->smt, pipeline::is_filter)) {}
 
 // In the order of `partitions`.
 kafka::client_result<sink_group::offset_list> sink_group::read(
@@ -56,6 +72,7 @@ bool sink_group::has_members() const {
 
 std::expected<bool, run_end> sink_group::open(std::span<const weir_partition> stored) {
     topics_.clear();
+    deletes_.clear();
     for (const auto& each : stored)
         clocks_.try_emplace(partition_name_of(each));
     const auto is_stored = [](const weir_partition& each) { return each.offset >= 0; };
@@ -121,9 +138,8 @@ read_result sink_group::move_destination(const offset_list& moved) {
 // the sink has been behind for longer, and an unread offset is not among the recent ones.
 bool sink_group::has_missed_deletes(const weir_partition& stored, std::int64_t retention_ms_min) {
     const auto name = partition_name_of(stored);
-    const auto* deletes = setup_.component->settings.find("delete.enabled");
     auto& clock = clocks_[name];
-    if (stored.offset <= 0 || (deletes != nullptr && deletes->integer == 0)) return false;
+    if (stored.offset <= 0 || !applies_deletes(*setup_.component)) return false;
     if (!clock.is_behind(base::wall_ms() - retention_ms_min)) return false;
     if (!delete_retentions_ms_.contains(name.first)) {
         const auto rules = input_.cluster().rules_of(name.first, group_timeout);
@@ -176,6 +192,28 @@ void sink_group::note_change(const kafka::message& message, const weir_record* d
     }
 }
 
+void sink_group::pair_deletes(const kafka::message& message,
+                              const core::delete_pairs::record& next) {
+    const core::partition_name name(std::string(message.topic), message.partition);
+    const auto lost = deletes_.add(name, next);
+    if (lost.lacks_event && may_drop_tombstones_) note_change(message, nullptr);
+    if (lost.lacks_tombstone) note_missing_tombstone(name);
+}
+
+void sink_group::note_missing_tombstone(const core::partition_name& name) {
+    if (!needs_tombstones_) return;
+    clocks_[name].note_missing_tombstone();
+    report_edits(name);
+}
+
+void sink_group::note_bad_record(const kafka::message& message) {
+    if (!follows_edits_ || !is_captured_) return;
+    const core::partition_name name(std::string(message.topic), message.partition);
+    clocks_[name].note_bad_record(decoding_checksum(*setup_.component));
+    // It may have been the tombstone.
+    (void)deletes_.add(name, {});
+}
+
 void sink_group::report_edits(const core::partition_name& name) {
     const auto& sink = *setup_.component;
     const auto& note = clocks_[name].note();
@@ -189,6 +227,17 @@ void sink_group::report_edits(const core::partition_name& name) {
         problem_ = fmt::format(
             "its former `smt` has sent changes of {} to another table, so the present one lacks "
             "them; run `weir reset {}`",
+            name.first, sink.name);
+    } else if (note.decoding != 0 && note.decoding != decoding_checksum(sink)) {
+        problem_ = fmt::format(
+            "it has skipped bad records of {} with its former converters, `smt`, insert.mode or "
+            "key, so the table may lack changes that it can now write; run `weir reset {}`",
+            name.first, sink.name);
+    } else if (note.lacks_tombstone && applies_deletes(sink)) {
+        problem_ = fmt::format(
+            "the table keeps a deleted row of {}, because ExtractNewRecordState has dropped the "
+            "delete, and its source wrote no tombstone; in that step, set "
+            "delete.tombstone.handling.mode = \"tombstone\", and run `weir reset {}`",
             name.first, sink.name);
     }
 }
@@ -218,7 +267,11 @@ read_result sink_group::publish(std::span<const weir_partition> stored) {
 
 void sink_group::publish_last(std::span<const weir_partition> stored) {
     input_.publish(stored, [this](const weir_partition& each, std::int64_t end) {
-        auto& clock = clocks_[partition_name_of(each)];
+        const auto name = partition_name_of(each);
+        // Such a source writes an event and its tombstone in one transaction.
+        if (is_captured_ && each.offset >= end && deletes_.end_at(name, each.offset))
+            note_missing_tombstone(name);
+        auto& clock = clocks_[name];
         clock.advance({.offset = each.offset, .end = end, .now_ms = base::wall_ms()});
         if (each.offset < end) has_missed_deletes(each, unfetched_ms_min);
         return clock.note().text();

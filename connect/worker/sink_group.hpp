@@ -7,6 +7,7 @@
 #include <set>
 
 #include "connect/pipeline/sink_steps.hpp"
+#include "connect/worker/core/delete_pairs.hpp"
 #include "connect/worker/core/offset_note.hpp"
 #include "connect/worker/cut_input.hpp"
 #include "connect/worker/group_offsets.hpp"
@@ -16,8 +17,7 @@ namespace weir::connect::worker {
 class sink_group {
   public:
     // Both outlive it.
-    sink_group(const task_setup& setup, cut_input& input)
-        : setup_(setup), input_(input), reader_(*setup.options) {}
+    sink_group(const task_setup& setup, cut_input& input);
 
     // Given the destination's offsets of new partitions, before any of their records is read. True
     // if it has moved them after a reset of the group, so that they must be read again.
@@ -29,6 +29,13 @@ class sink_group {
     bool follows_edits() const { return follows_edits_; }
     // With follows_edits(), call it for each change of a row. `decoded` is null if a step drops it.
     void note_change(const kafka::message& message, const weir_record* decoded);
+    // Call it for each record that could be decoded.
+    void note_record(const kafka::message& message, core::record_kind kind, bool is_dropped) {
+        if (follows_deletes_ && (kind != core::record_kind::other || !deletes_.is_idle()))
+            pair_deletes(message, {kind, is_dropped, message.offset});
+    }
+    // The sink continues without the record.
+    void note_bad_record(const kafka::message& message);
     const std::string& problem() const { return problem_; }
 
   private:
@@ -45,6 +52,8 @@ class sink_group {
     read_result move_destination(const offset_list& moved);
     bool has_missed_deletes(const weir_partition& stored, std::int64_t retention_ms_min = 0);
     noted_topic& topic_named(std::string_view name);
+    void pair_deletes(const kafka::message& message, const core::delete_pairs::record& next);
+    void note_missing_tombstone(const core::partition_name& name);
     void report_edits(const core::partition_name& name);
     void report_missed_deletes(const core::partition_name& name);
 
@@ -53,6 +62,11 @@ class sink_group {
     group_offsets_reader reader_;
     bool follows_edits_ = setup_.component->type == "postgres";
     bool only_updates_ = setup_.component->settings.text("insert.mode") == "update";
+    bool is_captured_ = !setup_.component->captured_by.empty();
+    bool needs_tombstones_;  // it applies deletes, but its steps drop their events
+    bool may_drop_tombstones_;
+    bool follows_deletes_ = follows_edits_ && (needs_tombstones_ || may_drop_tombstones_);
+    core::delete_pairs deletes_;
     std::map<std::string, noted_topic, std::less<>> topics_;
     std::map<core::partition_name, core::reading_clock> clocks_;
     std::map<std::string, std::int64_t> delete_retentions_ms_;  // below 0: not compacted

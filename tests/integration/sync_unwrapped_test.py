@@ -6,13 +6,19 @@ from sync_pair import EVOLVING, full_scenario, main
 
 UNWRAP = {"smt": [{"type": "ExtractNewRecordState"}]}
 SCHEMAS = {"converter": "json_schema"}
+BY_TOMBSTONE = {"smt": [{"type": "ExtractNewRecordState", "drop.tombstones": "false"}]}
+NO_TOMBSTONES = {"tombstones.on.delete": False}
 UPSERT = EVOLVING | {"table": "items", "insert.mode": "upsert", "primary.key.mode": "record_key"}
 
 
-def skipped_delete_is_a_problem(sync, sink, source):
-    start_items(sync, sink | {"delete.enabled": False}, source)
-    sync.source("delete from items where id = 1; insert into items values (4)")
+def miss_a_delete(sync, sink, source):
+    start_items(sync, sink, source)
+    sync.source("insert into items values (4); delete from items where id = 1")
     sync.expect("select id from items", 1, 2, 3, 4)
+
+
+def skipped_delete_is_a_problem(sync, sink, source):
+    miss_a_delete(sync, sink | {"delete.enabled": False}, source)
     sync.reload(sync.components(sink, source))
     problem(sync, "copy", "deletes were skipped.*weir reset copy")
     reset(sync, "copy")
@@ -32,6 +38,50 @@ def sink_unwraps(sync):
 @full_scenario
 def rows_have_schemas(sync):
     skipped_delete_is_a_problem(sync, UPSERT | SCHEMAS, PLAIN | UNWRAP | SCHEMAS)
+
+
+@full_scenario
+def sink_misses_a_tombstone(sync):
+    miss_a_delete(sync, UPSERT | BY_TOMBSTONE, PLAIN | NO_TOMBSTONES)
+    problem(sync, "copy", "wrote no tombstone")
+    sync.reload(sync.components(UPSERT | UNWRAP, PLAIN))
+    problem(sync, "copy", "weir reset copy")
+    reset(sync, "copy")
+    recovers(sync, "copy")
+
+
+@full_scenario
+def source_has_dropped_both_halves_of_a_delete(sync):
+    miss_a_delete(sync, UPSERT, PLAIN | BY_TOMBSTONE | NO_TOMBSTONES)
+    sync.reload(sync.components(UPSERT, PLAIN | BY_TOMBSTONE))
+    problem(sync, "shop", "tombstones.on.delete.*weir reset shop")
+
+
+@full_scenario
+def filter_of_tombstones_is_undone(sync):
+    step = {"type": "Filter", "predicate": {"type": "RecordIsTombstone"}}
+    miss_a_delete(sync, UPSERT | {"smt": [step]}, PLAIN | UNWRAP)
+    sync.reload(sync.components(UPSERT, PLAIN | UNWRAP))
+    problem(sync, "copy", "former `smt`.*weir reset copy")
+    reset(sync, "copy")
+    recovers(sync, "copy")
+
+
+@full_scenario
+def wrong_converter_is_undone(sync):
+    sink, source = UPSERT | {"tolerance": "all"}, PLAIN | UNWRAP
+    start_items(sync, sink, source)
+    sync.reload(sync.components(sink | {"converter": "string", "key_converter": "auto"}, source))
+
+    def is_skipped():
+        sync.source("update items set n = coalesce(n, 0) + 1")
+        return "not a JSON object" in sync.weir.log()
+
+    sync.until(is_skipped, "a skipped record")
+    sync.reload(sync.components(sink, source))
+    problem(sync, "copy", "skipped bad records.*weir reset copy")
+    reset(sync, "copy")
+    recovers(sync, "copy")
 
 
 @full_scenario

@@ -12,6 +12,8 @@ offset_note offset_note::parse(std::string_view metadata) {
             base::parse_number<std::int64_t>(word.substr(word.find('=') + 1)).value_or(0);
         if (word == "stale") out.may_lack_deletes = true;
         if (word == "rerouted") out.is_rerouted = true;
+        if (word == "no_tombstone") out.lacks_tombstone = true;
+        if (word.starts_with("decoding=")) out.decoding = static_cast<std::uint32_t>(number);
         if (word.starts_with("read=")) out.read_at_ms = number;
         if (word.starts_with("filters=")) out.filters = static_cast<std::uint32_t>(number);
         if (word.starts_with("route=")) out.route = static_cast<std::uint32_t>(number);
@@ -23,6 +25,8 @@ std::string offset_note::text() const {
     auto out = " read=" + std::to_string(read_at_ms) + (may_lack_deletes ? " stale" : "");
     if (filters != 0) out += " filters=" + std::to_string(filters);
     if (route != 0) out += " route=" + std::to_string(route);
+    if (decoding != 0) out += " decoding=" + std::to_string(decoding);
+    if (lacks_tombstone) out += " no_tombstone";
     return is_rerouted ? out + " rerouted" : out;
 }
 

@@ -17,6 +17,9 @@ struct offset_note {
     // Identifies the topic that its steps have given to the changes; 0: it has read none.
     std::uint32_t route = 0;
     bool is_rerouted = false;  // they have gone to several tables
+    // Identifies the options with which it has skipped a bad record; 0: it has skipped none.
+    std::uint32_t decoding = 0;
+    bool lacks_tombstone = false;  // of a delete event that its steps have dropped
 
     static offset_note parse(std::string_view metadata);
     // With a space before each word.
@@ -42,11 +45,9 @@ class reading_clock {
         return !note_.may_lack_deletes && note_.read_at_ms != 0 && note_.read_at_ms < time_ms;
     }
     void note_missed_deletes() { note_.may_lack_deletes = true; }
-    void note_filtered(std::uint32_t filters) {
-        constexpr std::uint32_t several = 2;  // checksums are odd
-        if (filters == 0 || filters == note_.filters) return;
-        note_.filters = note_.filters == 0 ? filters : several;
-    }
+    void note_filtered(std::uint32_t filters) { add_checksum(filters, note_.filters); }
+    void note_bad_record(std::uint32_t decoding) { add_checksum(decoding, note_.decoding); }
+    void note_missing_tombstone() { note_.lacks_tombstone = true; }
     void note_route(std::uint32_t route, bool names_table) {
         note_.is_rerouted |= names_table && note_.route != 0 && note_.route != route;
         note_.route = route;
@@ -54,6 +55,11 @@ class reading_clock {
     const offset_note& note() const { return note_; }
 
   private:
+    static void add_checksum(std::uint32_t checksum, std::uint32_t& to) {
+        constexpr std::uint32_t several = 2;  // checksums are odd
+        if (checksum != 0 && checksum != to) to = to == 0 ? checksum : several;
+    }
+
     offset_note note_;
     std::optional<progress> goal_;  // the partition's end at some moment
 };

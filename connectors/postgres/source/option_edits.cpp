@@ -42,17 +42,20 @@ class checksum {
 // The steps of sdk::key_steps_setting.
 class key_steps {
   public:
-    explicit key_steps(const std::string& setting) {
-        if (setting.empty()) return;
-        const auto list = base::json::value::parse(setting).value_or(base::json::value());
+    explicit key_steps(const source_settings& settings) {
+        if (settings.key_steps.empty()) return;
+        const auto list =
+            base::json::value::parse(settings.key_steps).value_or(base::json::value());
         for (const auto& each : list.items()) {
             auto& added = steps_.emplace_back();
             added.key = each["key"].string();
             added.field = each["field"].string();
             added.omits = each["omits"].string();
-            added.drops_deletes = each["deletes"].is_true();
-            added.drops_truncates = each["truncates"].is_true();
-            added.rewrites_deletes = each["rewrites"].is_true();
+            if (each["deletes"].is_true()) added.skipped |= operation_bit('d');
+            if (each["truncates"].is_true()) added.skipped |= operation_bit('t');
+            if (each["rewrites"].is_true()) added.skipped |= operation_bit('w');
+            if (each["needs_tombstones"].is_true() && !settings.events.tombstones)
+                added.skipped |= operation_bit('d');
             added.routes = each["routes"].is_true();
             added.negates = each["negate"].is_true();
             added.pattern = each["topics"].string();
@@ -66,9 +69,7 @@ class key_steps {
         std::string key;                     // empty if no step changes the keys
         std::vector<std::string> omissions;  // a text for each step that leaves out data
         std::vector<std::string> masks;      // the same, without steps whose predicate is negated
-        bool drops_deletes = false;
-        bool drops_truncates = false;
-        bool rewrites_deletes = false;
+        std::uint32_t skipped = 0;           // see operation_bit()
     };
     effects of_topic(std::string_view topic) const {
         effects out;
@@ -81,12 +82,16 @@ class key_steps {
             if (!each.key.empty()) out.key += std::exchange(fields, {}) + each.key + test + '\n';
             if (!each.omits.empty()) out.omissions.push_back(each.omits + test);
             if (!each.omits.empty() && !each.negates) out.masks.push_back(each.omits);
-            out.drops_deletes |= each.drops_deletes;
-            out.drops_truncates |= each.drops_truncates;
-            out.rewrites_deletes |= each.rewrites_deletes;
+            out.skipped |= each.skipped;
             is_routed |= each.routes;
         }
         return out;
+    }
+
+    bool may_skip(char operation) const {
+        return std::ranges::any_of(steps_, [&](const step& each) {
+            return (each.skipped & operation_bit(operation)) != 0;
+        });
     }
 
   private:
@@ -98,9 +103,7 @@ class key_steps {
         std::optional<base::java_regex> topics;
         bool negates = false;
         bool routes = false;
-        bool drops_deletes = false;
-        bool drops_truncates = false;
-        bool rewrites_deletes = false;
+        std::uint32_t skipped = 0;  // see operation_bit()
     };
     std::vector<step> steps_;
 };
@@ -229,7 +232,8 @@ std::string flaw_of_table(const source_settings& settings, const stored_position
                ", whose earlier records stay under their former keys";
     if ((was.skipped & ~now.skipped) != 0)
         return "the topic of " + name +
-               " lacks the changes that `smt` or skipped.operations has left out";
+               " lacks the changes that `smt`, tombstones.on.delete or skipped.operations has left "
+               "out";
     for (const auto each : was.hidden) {
         if (still_hides(now, each)) continue;
         if ((each & step_bit) != 0)
@@ -265,7 +269,7 @@ record_forms forms_of(const source_settings& settings, const opened_stream& open
         common.skipped |= operation_bit(each);
     if (events.format == event_format::flat) common.skipped |= operation_bit('t');
     const bool keys_have_schema = events.avro_keys || settings.key_converter == "json_schema";
-    const key_steps all_steps(settings.key_steps);
+    const key_steps all_steps(settings);
     record_forms out;
     for (const auto* table : captured_tables(opened.captured.tables, opened.captured.via_root)) {
         const auto& of = table->of;
@@ -281,9 +285,7 @@ record_forms forms_of(const source_settings& settings, const opened_stream& open
         const auto steps = all_steps.of_topic(topic_of(of, events));
         for (const auto& each : steps.omissions)
             into.hidden.push_back(hidden_by_step(each));
-        if (steps.drops_deletes) into.skipped |= operation_bit('d');
-        if (steps.drops_truncates) into.skipped |= operation_bit('t');
-        if (steps.rewrites_deletes) into.skipped |= operation_bit('w');
+        into.skipped |= steps.skipped;
         const auto places = record_key(of, events);
         if (places.empty() && steps.key.empty()) continue;
         checksum key;
@@ -313,7 +315,7 @@ std::string flaw_of_edit(const source_settings& settings, const stored_position&
 }
 
 std::string find_lifted_step(const source_settings& settings, std::span<const moved_table> moved) {
-    const key_steps steps(settings.key_steps);
+    const key_steps steps(settings);
     for (const auto& each : moved) {
         const auto now = steps.of_topic(each.topic).masks;
         for (const auto& omission : steps.of_topic(each.former_topic).masks) {
@@ -325,6 +327,10 @@ std::string find_lifted_step(const source_settings& settings, std::span<const mo
         }
     }
     return {};
+}
+
+bool lacks_truncates(const source_settings& settings) {
+    return settings.events.format == event_format::flat || key_steps(settings).may_skip('t');
 }
 
 bool hides_column(const table_form& form, std::uint32_t number) {

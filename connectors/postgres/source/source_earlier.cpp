@@ -158,11 +158,10 @@ std::string postgres_source::flaw_problem() const {
         return flaw + ", so views and copies may differ from the tables; " + remedy +
                ", or accept that by running the source once with on_difference = \"accept\"";
     };
-    const bool is_flat = settings_.events.format == event_format::flat;
     for (const auto* flaw : {&database_check_.flaw, &stored_.earlier.flaw, &edit_.flaw}) {
         if (flaw->empty()) continue;
-        return problem(
-            *flaw, (is_flat ? "delete the source's topics and " : "") + reset_advice(settings_));
+        const auto* first = lacks_truncates(settings_) ? "delete the source's topics and " : "";
+        return problem(*flaw, first + reset_advice(settings_));
     }
     if (stored_.earlier.unrepaired.empty()) return {};
     const auto& table = stored_.earlier.unrepaired.begin()->first;

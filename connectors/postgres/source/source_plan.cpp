@@ -235,7 +235,7 @@ class source_forecast {
     void report_replaced_rows() const {
         if (!opened_.reads_all) return;
         report_unread_rows();
-        if (settings_.events.format != event_format::flat) {
+        if (!lacks_truncates(settings_)) {
             return change_.report(
                 WEIR_EFFECT_LOSS,
                 "a truncate event in each topic that it loads makes views and Postgres sinks "
@@ -244,6 +244,7 @@ class source_forecast {
                 "to keep a sink's rows, first set truncate.enabled = false there, or behind "
                 "SQL delete.enabled = false");
         }
+        if (settings_.events.format != event_format::flat) return;  // the host names the step
         change_.report(
             WEIR_EFFECT_LEFTOVER,
             "format = \"flat\" has no truncate events, so rows that were deleted without "
