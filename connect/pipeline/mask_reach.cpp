@@ -245,6 +245,7 @@ std::string find_unmasked_twin(const mask_list& listed, const component& now, st
     const auto rest = masked.substr(prefix_of(masked).size());
     if (rest.empty() || !was_read(listed, masked)) return {};
     for (const auto& input : now.from) {
+        if (is_listed(listed.inputs, input)) continue;
         const auto twin = prefix_of(input) + rest;
         const auto covers_it = [&](const auto& former) { return base::glob_matches(former, twin); };
         if (!patterns_meet(input, twin) || std::ranges::any_of(listed.inputs, covers_it)) continue;

@@ -89,16 +89,28 @@ sink_filters filters_of(const component& sink, std::string_view topic) {
     return out;
 }
 
-std::uint32_t decoding_checksum(const component& sink) {
+std::uint32_t decoding_checksum(const component& sink, std::string_view topic) {
     std::string text;
     for (const auto* each : {&sink.key_converter, &sink.value_converter})
         text += fmt::format("{}|{}|", each->name, each->decimal_format);
     for (const auto* each : {"insert.mode", "primary.key.mode"})
         text += fmt::format("{}|", sink.settings.text(each));
     text += base::join(list_of(sink, "primary.key.fields"), ",");
-    for (const auto& each : sink.smt)
-        text += step_text(each, true);
+    for (const auto& each : sink.smt) {
+        if (excludes_topic(each, topic)) continue;
+        text += step_text(each, topic.empty() || !tests_topic(each));
+        if (is_router(each)) topic = {};
+    }
     return base::crc32c(base::as_bytes(text)) | 1U;
+}
+
+bool deletes_by_key(const component& sink) {
+    const auto* deletes = sink.settings.find("delete.enabled");
+    if (sink.type != "postgres" || (deletes != nullptr && deletes->integer == 0)) return false;
+    const auto keys = sink.settings.text("primary.key.mode");
+    const auto inserts = sink.settings.text("insert.mode");
+    if (inserts == "insert" || keys == "none" || keys == "kafka") return false;
+    return !keys.empty() || !inserts.empty();
 }
 
 bool has_field_masks(const component& sink) {

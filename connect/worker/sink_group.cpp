@@ -10,6 +10,7 @@
 #include "connect/data/row_form.hpp"
 #include "connect/kafka/offsets.hpp"
 #include "connect/pipeline/step_facts.hpp"
+#include "connect/pipeline/view_check.hpp"
 #include "connect/worker/plugin_task.hpp"
 
 namespace weir::connect::worker {
@@ -35,6 +36,11 @@ bool is_record_key(const std::vector<std::string>& fields, const weir_record& re
                                [&](const auto& each) { return data::find_field(key, each); });
 }
 
+bool passes_delete_events(const data::transform_step& step) {
+    return pipeline::may_unwrap(step) && !pipeline::leaves_out_deletes(step) &&
+           !pipeline::needs_tombstones(step);
+}
+
 bool applies_deletes(const pipeline::component& sink) {
     const auto* deletes = sink.settings.find("delete.enabled");
     return deletes == nullptr || deletes->integer != 0;
@@ -46,11 +52,12 @@ sink_group::sink_group(const task_setup& setup, cut_input& input)
     : setup_(setup),
       input_(input),
       reader_(*setup.options),
-      needs_tombstones_(applies_deletes(*setup.component) &&
-                        setup.component->settings.text("insert.mode") != "insert" &&
+      needs_tombstones_(deletes_by_key(*setup.component) &&
                         std::ranges::any_of(setup.component->smt, pipeline::needs_tombstones)),
-      may_drop_tombstones_(is_captured_ &&
-                           std::ranges::any_of(setup.component->smt, pipeline::is_filter)) {}
+      needs_delete_events_(is_captured_ && deletes_by_key(*setup.component) &&
+                           std::ranges::any_of(setup.component->smt, passes_delete_events)),
+      has_filter_(follows_edits_ && is_captured_ &&
+                  std::ranges::any_of(setup.component->smt, pipeline::is_filter)) {}
 
 // In the order of `partitions`.
 kafka::client_result<sink_group::offset_list> sink_group::read(
@@ -72,9 +79,10 @@ bool sink_group::has_members() const {
 
 std::expected<bool, run_end> sink_group::open(std::span<const weir_partition> stored) {
     topics_.clear();
-    deletes_.clear();
-    for (const auto& each : stored)
+    for (const auto& each : stored) {
         clocks_.try_emplace(partition_name_of(each));
+        deletes_.forget(partition_name_of(each));
+    }
     const auto is_stored = [](const weir_partition& each) { return each.offset >= 0; };
     if (std::ranges::none_of(stored, is_stored)) return false;
     const auto committed = read(stored);
@@ -134,6 +142,16 @@ read_result sink_group::move_destination(const offset_list& moved) {
     return {};
 }
 
+// Below 0 if the topic is not compacted.
+std::int64_t sink_group::delete_retention_ms(const std::string& topic) {
+    if (!delete_retentions_ms_.contains(topic)) {
+        const auto rules = input_.cluster().rules_of(topic, group_timeout);
+        delete_retentions_ms_[topic] =
+            rules && rules->is_compacted ? rules->delete_retention_ms : -1;
+    }
+    return delete_retentions_ms_[topic];
+}
+
 // Compaction keeps a tombstone for at least delete.retention.ms. It may have removed one unread if
 // the sink has been behind for longer, and an unread offset is not among the recent ones.
 bool sink_group::has_missed_deletes(const weir_partition& stored, std::int64_t retention_ms_min) {
@@ -141,12 +159,7 @@ bool sink_group::has_missed_deletes(const weir_partition& stored, std::int64_t r
     auto& clock = clocks_[name];
     if (stored.offset <= 0 || !applies_deletes(*setup_.component)) return false;
     if (!clock.is_behind(base::wall_ms() - retention_ms_min)) return false;
-    if (!delete_retentions_ms_.contains(name.first)) {
-        const auto rules = input_.cluster().rules_of(name.first, group_timeout);
-        delete_retentions_ms_[name.first] =
-            rules && rules->is_compacted ? rules->delete_retention_ms : -1;
-    }
-    const auto retention_ms = delete_retentions_ms_[name.first];
+    const auto retention_ms = delete_retention_ms(name.first);
     const auto kept_since_ms = base::wall_ms() - retention_ms;
     if (retention_ms < 0 || !clock.is_behind(kept_since_ms)) return false;
     const auto end = input_.query({{name.first, name.second}}, cut_input::bound::stable);
@@ -196,8 +209,16 @@ void sink_group::pair_deletes(const kafka::message& message,
                               const core::delete_pairs::record& next) {
     const core::partition_name name(std::string(message.topic), message.partition);
     const auto lost = deletes_.add(name, next);
-    if (lost.lacks_event && may_drop_tombstones_) note_change(message, nullptr);
     if (lost.lacks_tombstone) note_missing_tombstone(name);
+    if (!lost.lacks_event) return;
+    if (has_filter_) note_change(message, nullptr);
+    // A sink that began after the delete has not read its row, because compaction removed that too.
+    auto& clock = clocks_[name];
+    if (needs_delete_events_ && clock.is_behind(message.timestamp_ms) &&
+        delete_retention_ms(name.first) >= 0) {
+        clock.note_missed_deletes();
+        report_missed_deletes(name);
+    }
 }
 
 void sink_group::note_missing_tombstone(const core::partition_name& name) {
@@ -209,9 +230,7 @@ void sink_group::note_missing_tombstone(const core::partition_name& name) {
 void sink_group::note_bad_record(const kafka::message& message) {
     if (!follows_edits_ || !is_captured_) return;
     const core::partition_name name(std::string(message.topic), message.partition);
-    clocks_[name].note_bad_record(decoding_checksum(*setup_.component));
-    // It may have been the tombstone.
-    (void)deletes_.add(name, {});
+    clocks_[name].note_bad_record(decoding_checksum(*setup_.component, name.first));
 }
 
 void sink_group::report_edits(const core::partition_name& name) {
@@ -228,12 +247,12 @@ void sink_group::report_edits(const core::partition_name& name) {
             "its former `smt` has sent changes of {} to another table, so the present one lacks "
             "them; run `weir reset {}`",
             name.first, sink.name);
-    } else if (note.decoding != 0 && note.decoding != decoding_checksum(sink)) {
+    } else if (note.decoding != 0 && note.decoding != decoding_checksum(sink, name.first)) {
         problem_ = fmt::format(
             "it has skipped bad records of {} with its former converters, `smt`, insert.mode or "
             "key, so the table may lack changes that it can now write; run `weir reset {}`",
             name.first, sink.name);
-    } else if (note.lacks_tombstone && applies_deletes(sink)) {
+    } else if (note.lacks_tombstone && deletes_by_key(sink)) {
         problem_ = fmt::format(
             "the table keeps a deleted row of {}, because ExtractNewRecordState has dropped the "
             "delete, and its source wrote no tombstone; in that step, set "
@@ -244,9 +263,12 @@ void sink_group::report_edits(const core::partition_name& name) {
 
 void sink_group::report_missed_deletes(const core::partition_name& name) {
     problem_ = fmt::format(
-        "the sink was behind in {}-{} for longer than delete.retention.ms, so compaction may have "
-        "removed deletes that it had not read; run `weir reset {}`",
-        name.first, name.second, setup_.component->name);
+        "the sink was behind in {}-{}{}, so compaction may have removed deletes that it had not "
+        "read; run `weir reset {}`",
+        name.first, name.second,
+        needs_delete_events_ ? ", and ExtractNewRecordState drops tombstones"
+                             : " for longer than delete.retention.ms",
+        setup_.component->name);
 }
 
 read_result sink_group::publish(std::span<const weir_partition> stored) {

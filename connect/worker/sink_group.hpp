@@ -50,6 +50,7 @@ class sink_group {
     kafka::client_result<offset_list> read(std::span<const weir_partition> partitions);
     bool has_members() const;
     read_result move_destination(const offset_list& moved);
+    std::int64_t delete_retention_ms(const std::string& topic);
     bool has_missed_deletes(const weir_partition& stored, std::int64_t retention_ms_min = 0);
     noted_topic& topic_named(std::string_view name);
     void pair_deletes(const kafka::message& message, const core::delete_pairs::record& next);
@@ -63,13 +64,14 @@ class sink_group {
     bool follows_edits_ = setup_.component->type == "postgres";
     bool only_updates_ = setup_.component->settings.text("insert.mode") == "update";
     bool is_captured_ = !setup_.component->captured_by.empty();
-    bool needs_tombstones_;  // it applies deletes, but its steps drop their events
-    bool may_drop_tombstones_;
-    bool follows_deletes_ = follows_edits_ && (needs_tombstones_ || may_drop_tombstones_);
+    bool needs_tombstones_;     // its steps drop delete events
+    bool needs_delete_events_;  // its steps may drop tombstones
+    bool has_filter_;
+    bool follows_deletes_ = needs_tombstones_ || needs_delete_events_ || has_filter_;
     core::delete_pairs deletes_;
     std::map<std::string, noted_topic, std::less<>> topics_;
     std::map<core::partition_name, core::reading_clock> clocks_;
-    std::map<std::string, std::int64_t> delete_retentions_ms_;  // below 0: not compacted
+    std::map<std::string, std::int64_t> delete_retentions_ms_;
     std::set<core::partition_name> marked_;  // seen without an offset of another client
     std::int64_t check_at_ms_ = 0;
     std::string problem_;

@@ -1,7 +1,7 @@
 """Goal: a table that a sink fills by key with unwrapped rows has the protections of any other copy.
 Method: short scenarios (sync_pair.py), each with the step in the source, in the sink, and with
 Connect's schemas in place of the types header."""
-from sync_edits import PLAIN, TOPIC, problem, recovers, reset, snapshot, start_items
+from sync_edits import PLAIN, TOPIC, problem, recovers, reset, snapshot, start_items, stopped
 from sync_pair import EVOLVING, full_scenario, main
 
 UNWRAP = {"smt": [{"type": "ExtractNewRecordState"}]}
@@ -95,10 +95,31 @@ def quiet_copy_is_checked_after_a_restart(sync):
 
 
 @full_scenario
-def reset_after_retention_is_a_problem(sync):
+def compaction_leaves_only_the_tombstone(sync):
+    def is_compacted():
+        sync.source("update items set n = coalesce(n, 0) + 1")
+        return sync.records(TOPIC, 1)[0].value() is None
+
+    sync.weir.broker = '"log.cleaner.backoff.ms" = 200\n'
+    sync.start_sink()
+    with sync.client() as client:
+        client.create_topics({TOPIC: 1}, configs=(
+            ("cleanup.policy", "compact"), ("segment.ms", "200"),
+            ("min.cleanable.dirty.ratio", "0")))
+    sync.weir.stop()
+    start_items(sync, UPSERT | UNWRAP, PLAIN | {"compact": True})
+    with stopped(sync, "copy"):
+        sync.source("delete from items where id = 1")
+        sync.until(is_compacted, "the tombstone is the first record")
+    problem(sync, "copy", "drops tombstones.*weir reset copy")
+    reset(sync, "copy")
+    recovers(sync, "copy")
+
+
+def reset_after_retention_is_a_problem(sync, first_offset):
     start_items(sync, UPSERT, PLAIN | UNWRAP)
     with sync.client() as client:
-        client.delete_records(TOPIC, 0, 2)
+        client.delete_records(TOPIC, 0, first_offset)
     reset(sync, "copy")
     problem(sync, "copy", "retention has removed.*delete the topic.*weir snapshot.*weir reset copy")
     with sync.client() as client:
@@ -106,6 +127,16 @@ def reset_after_retention_is_a_problem(sync):
     snapshot(sync, "shop")
     reset(sync, "copy")
     recovers(sync, "copy")
+
+
+@full_scenario
+def retention_has_removed_some_rows(sync):
+    reset_after_retention_is_a_problem(sync, 2)
+
+
+@full_scenario
+def retention_has_removed_all_rows(sync):
+    reset_after_retention_is_a_problem(sync, -1)
 
 
 if __name__ == "__main__":

@@ -26,7 +26,7 @@ class delete_pairs {
     bool end_at(const partition_name& name, std::int64_t offset);
     // While this is true, records of the kind `other` need not be added.
     bool is_idle() const { return events_.empty(); }
-    void clear() { events_.clear(); }
+    void forget(const partition_name& name) { events_.erase(name); }
 
   private:
     std::map<partition_name, record> events_;  // those that are their partition's latest record

@@ -314,7 +314,9 @@ database_result<void> empty_tables(sql_session& on, const sink_options& options,
 }
 
 // A reset does not update the tables that the option `table` named earlier, so their list stays.
-std::string restore_left_tables(const sink_options& options, const stored_table& feed) {
+// An emptied copy of unwrapped rows has no definition, so only its note shows that it is one.
+std::string restore_note(const sink_options& options, const stored_table& feed,
+                         const sink_state& state) {
     const auto target = options.target_of({feed.topic, feed.source.schema, feed.source.table});
     const auto former = table_note::from_json(feed.definition);
     table_note kept;
@@ -322,7 +324,9 @@ std::string restore_left_tables(const sink_options& options, const stored_table&
     kept.is_unwrapped = former.is_unwrapped;
     kept.left_tables = former.left_tables;
     kept.left_tables.erase(target.text());
-    if (kept.left_tables.empty() && target == feed.target) return {};
+    const bool is_emptied = state.tables.at(target.quoted()).is == written_table::fate::emptied;
+    if (kept.left_tables.empty() && target == feed.target && !(kept.is_unwrapped && is_emptied))
+        return {};
     std::vector<std::string> values = {options.name,      feed.topic,         feed.source.schema,
                                        feed.source.table, feed.target.schema, feed.target.table,
                                        kept.json()};
@@ -342,7 +346,7 @@ database_result<void> forget_progress(sql_session& on, const sink_options& optio
                " SET state = 'loading' WHERE sink = " + connection::literal(options.name);
     if (state.has_notes) sql += "; DELETE FROM " + own_rows("notes");
     for (const auto& each : state.notes) {
-        if (!state.topics.dropped.contains(each.topic)) sql += restore_left_tables(options, each);
+        if (!state.topics.dropped.contains(each.topic)) sql += restore_note(options, each, state);
     }
     for (const auto& topic : state.topics.dropped)
         sql += "; DELETE FROM " + own_rows("tables") + " AND topic = " + connection::literal(topic);

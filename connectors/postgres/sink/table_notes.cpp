@@ -94,6 +94,10 @@ void table_notes::begin_topic(const std::string& topic, std::int64_t first_offse
     has_begun_topic_ = true;
     if (first_offset > 0) late_topics_.insert(topic);
     for (auto& [name, each] : tables_) {
+        // The topic may have no record left, so find() may never run.
+        if (each.note.is_reset && each.is_copy && each.note.is_unwrapped &&
+            begins_late(each.stored, each.note))
+            note_late_begin(each);
         if (each.stored.topic != topic) continue;
         each.note.writer.clear();
         if (first_offset > 0) continue;
@@ -500,6 +504,13 @@ database_result<void> table_notes::update(noted_table& table, bool has_deleted) 
     if (!filled) return std::unexpected(filled.error());
     if (std::exchange(table.note.has_rows, *filled) != *filled)
         changed_.insert(key_of(table.stored));
+    if (*filled) return {};
+    // Another topic of this table may have had no record since the start.
+    for (auto& [name, other] : tables_) {
+        if (other.note.is_unwrapped && other.stored.target == table.stored.target &&
+            std::exchange(other.note.has_rows, false))
+            changed_.insert(name);
+    }
     return {};
 }
 

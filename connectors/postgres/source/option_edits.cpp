@@ -88,9 +88,9 @@ class key_steps {
         return out;
     }
 
-    bool may_skip(char operation) const {
+    bool always_skips(char operation) const {
         return std::ranges::any_of(steps_, [&](const step& each) {
-            return (each.skipped & operation_bit(operation)) != 0;
+            return !each.topics && (each.skipped & operation_bit(operation)) != 0;
         });
     }
 
@@ -330,7 +330,7 @@ std::string find_lifted_step(const source_settings& settings, std::span<const mo
 }
 
 bool lacks_truncates(const source_settings& settings) {
-    return settings.events.format == event_format::flat || key_steps(settings).may_skip('t');
+    return settings.events.format == event_format::flat || key_steps(settings).always_skips('t');
 }
 
 bool hides_column(const table_form& form, std::uint32_t number) {

@@ -34,7 +34,7 @@ std::string add_activities(const source_settings& settings, const record_forms& 
 // there is no such step.
 struct moved_table;
 std::string find_lifted_step(const source_settings& settings, std::span<const moved_table> moved);
-// Whether the format or a step leaves out the truncate events of a reset.
+// Whether the format or a step leaves out all truncate events of a reset.
 bool lacks_truncates(const source_settings& settings);
 // Whether a rule hides the column with this number.
 bool hides_column(const table_form& form, std::uint32_t number);

@@ -118,6 +118,8 @@ TEST(check_masks, refuses_a_new_input_that_has_the_masked_topic_under_another_pr
     EXPECT_EQ(check_masks(listed, hiding({"shop.*", "store.orders"}, "shop.users")), "");
     const auto wide = list_masks(hiding({"shop*"}, "shop.users"));
     EXPECT_EQ(check_masks(wide, hiding({"shop*.*"}, "shop.users")), "");
+    const auto with_logs = hiding({"shop.*", "logs.app"}, R"(shop\..*)");
+    EXPECT_EQ(check_masks(list_masks(with_logs), with_logs), "");
     auto both = hiding({"shop.*", "store.*"}, "shop.users");
     EXPECT_EQ(check_masks(list_masks(both), both), "");
     both.smt.push_back(hiding({}, "store.users").smt[0]);
