@@ -10,6 +10,7 @@
 #include "connect/kafka/offsets.hpp"
 #include "connect/offsets/source_offsets.hpp"
 #include "connect/pipeline/difference.hpp"
+#include "connect/pipeline/mask_reach.hpp"
 #include "connect/pipeline/sink_steps.hpp"
 #include "connect/pipeline/stale_readers.hpp"
 #include "connect/pipeline/step_facts.hpp"
@@ -100,18 +101,41 @@ void add_capture_steps(const component& before, const component& now, component_
             {effect_kind::loss, "views and copies do not get the changes that a Filter drops"});
 }
 
+void add_revealed_fields(const component& before, const component& now, component_plan& into) {
+    const auto still_hidden = list_masks(now).fields;
+    auto fields = list_masks(before).fields;
+    std::erase_if(fields,
+                  [&](const auto& each) { return std::ranges::count(still_hidden, each) > 0; });
+    if (fields.empty()) return;
+    into.add({effect_kind::leftover,
+              fmt::format("it no longer hides {}, also in the records that it has not read yet",
+                          base::join(fields, ", "))});
+}
+
 // Of options that apply only to what is written from now on.
 void add_unchanged_data(const component& before, const component& now, component_plan& into) {
-    const auto is_added = [&](const data::transform_step& step) {
-        return pipeline::hides_values(step) &&
-               std::ranges::none_of(before.smt, [&](const auto& each) {
-                   return each.type == step.type && each.options == step.options;
-               });
+    const auto hides_more = [&](const data::transform_step& step) {
+        const auto covers_it = [&](const data::transform_step& each) {
+            const auto was_hidden = [&](std::string_view field) {
+                return std::ranges::count(pipeline::hidden_fields(each), field) > 0;
+            };
+            return each.type == step.type &&
+                   pipeline::kept_fields(each) == pipeline::kept_fields(step) &&
+                   std::ranges::all_of(pipeline::hidden_fields(step), was_hidden);
+        };
+        return pipeline::hides_values(step) && std::ranges::none_of(before.smt, covers_it);
     };
-    if (std::ranges::any_of(now.smt, is_added)) {
+    if (std::ranges::any_of(now.smt, hides_more)) {
         into.add({effect_kind::leftover,
                   "what it has written so far keeps the values that `smt` now hides",
                   "delete that output, and then " + reset_command(now)});
+    }
+    if (now.kind == component_kind::sink) add_revealed_fields(before, now, into);
+    if (now.kind == component_kind::source && now.type != "postgres" && before.topic != now.topic) {
+        into.add({effect_kind::loss,
+                  fmt::format("the readers of {} do not get the records that it has written to {}",
+                              now.topic, before.topic),
+                  "if they need them, add that topic to their input"});
     }
     if (now.kind == component_kind::sink && now.type == "postgres")
         add_sink_steps(before, now, into);

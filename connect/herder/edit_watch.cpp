@@ -1,9 +1,12 @@
 #include "connect/herder/edit_watch.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "base/bounded_file.hpp"
 #include "base/log.hpp"
+#include "connect/pipeline/reader_masks.hpp"
 #include "connect/stores/private_file.hpp"
 
 namespace weir::connect::herder {
@@ -86,8 +89,13 @@ void edit_watch::review(const load_function& load, bool has_failures) {
     const auto all = components_in(owners);
     masks_.review(all, now >= complete_at_ && !has_failures);
     save(masks_file, masks_.take_changed_text());
-    masks_lock.unlock();
     auto found = outputs_.review(all, now >= complete_at_);
+    for (const auto& each : pipeline::find_exposed_columns(all)) {
+        // A refused writer shows the same text itself.
+        if (each.is_masked && masks_.check(all, *each.writer).empty())
+            found.push_back(fmt::format("transform.{}: {}", each.writer->name, each.text));
+    }
+    masks_lock.unlock();
     save(outputs_file, outputs_.take_changed_text());
     lock.lock();
     for (const auto& each : found) {

@@ -141,6 +141,13 @@ void add_reader_effects(component_table& table, pipeline::component_list now,
         plan->effects.clear();
         plan->add({effect_kind::refusal, std::move(why)});
     }
+    for (const auto& each : pipeline::find_exposed_columns(now)) {
+        for (auto* plan : {by_name[each.writer->name], by_name[each.sink->name]}) {
+            if (plan == nullptr || plan->outcome == action::kept) continue;
+            if (plan->outcome != action::refused) plan->add({effect_kind::leftover, each.text});
+            break;
+        }
+    }
     for (const auto& each : before) {
         const auto& former = *each->component;
         const auto* successor = by_state[former.state_name()];

@@ -194,10 +194,19 @@ class component_reader {
         announce_avro(made_.value_converter, sdk::avro_values_setting);
         const auto& name = made_.key_converter.name;
         if (name != "auto" && name != "json") announce(sdk::key_converter_setting, name);
-        const auto steps = describe_key_steps(made_.smt);
+        const auto steps = describe_key_steps(
+            made_.smt, made_.value_converter.replace_null_with_default.value_or(false));
         if (!steps.empty()) announce(sdk::key_steps_setting, steps);
         if (made_.key_converter.decimal_format == "NUMERIC")
             announce(sdk::key_decimals_setting, "NUMERIC");
+        // A Connect schema does not name the placeholder, so a sink would write it as a value.
+        const auto is_placeholder = [](const plugin::component_setting& each) {
+            return each.name == "unavailable.value.placeholder" &&
+                   each.text != "__debezium_unavailable_value";
+        };
+        if (made_.value_converter.name == "json_schema" && !made_.types_header &&
+            std::ranges::any_of(settings_, is_placeholder))
+            made_.types_header = true;
     }
 
     void announce(const char* setting, const std::string& text) {

@@ -49,7 +49,7 @@ std::string checksum_of(const std::string& text) {
 
 }  // namespace
 
-std::string describe_key_steps(const std::vector<data::transform_step>& steps) {
+std::string describe_key_steps(const std::vector<data::transform_step>& steps, bool fills_nulls) {
     std::vector<base::json::value> out;
     std::set<std::string_view> copied;  // the fields that a later ValueToKey reads
     const bool unwraps = std::ranges::any_of(steps, may_unwrap);
@@ -83,6 +83,10 @@ std::string describe_key_steps(const std::vector<data::transform_step>& steps) {
         for (const auto each : base::split(kafka::value_of(step.options, "fields"), ','))
             copied.insert(base::trim(each));
     }
+    for (const auto& each : steps)
+        fills_nulls |=
+            base::lower(kafka::value_of(each.options, "replace.null.with.default")) == "true";
+    if (fills_nulls) out.push_back(base::json::value::object({{"defaults", true}}));
     return out.empty() ? "" : base::json::value::array_of(out).dump();
 }
 

@@ -189,18 +189,36 @@ std::string check_field(const component& sink, const topic_field& field,
     if (is_field && std::ranges::count(hidden, field.name) > 0) return {};
     return fmt::format("sink.{} hides \"{}\" in {}, but would write its values as \"{}\"; {}",
                        sink.name, *lost, field.topic, field.name,
-                       is_field ? "hide that name too, or list the fields that the sink may write, "
-                                  "and then restart this component"
+                       is_field ? "hide that name too, or list the fields that the sink may write"
                                 : "use another column there, or remove the mask");
 }
 
-std::string check_alias(const component_list& all, const std::string& output, const alias& of) {
-    for (const auto& field : fields_after(all, {output, of.second})) {
-        for (const auto* each : all) {
-            if (auto why = check_field(*each, field, of.first); !why.empty()) return why;
+bool masks_column(const component& sink, std::string_view column) {
+    return std::ranges::any_of(sink.smt, [&](const data::transform_step& step) {
+        return short_type(step.type).starts_with("MaskField") &&
+               (column == "*" || std::ranges::count(hidden_fields(step), column) > 0);
+    });
+}
+
+// Of the aliases that are not among the `accepted` ones.
+std::vector<exposed_column> check_aliases(const component_list& all, const component& writer,
+                                          std::span<const std::string> accepted) {
+    std::vector<exposed_column> out;
+    const auto check = [&](const std::string& output, const alias& of) {
+        for (const auto& field : fields_after(all, {output, of.second})) {
+            for (const auto* each : all) {
+                if (auto why = check_field(*each, field, of.first); !why.empty())
+                    out.push_back({each, &writer, std::move(why), masks_column(*each, of.first)});
+            }
+        }
+    };
+    for (const auto& route : writer.routes) {
+        for (const auto& each : route.aliases) {
+            if (!route.to.empty() && std::ranges::count(accepted, alias_text(route, each)) == 0)
+                check(route.to, each);
         }
     }
-    return {};
+    return out;
 }
 
 }  // namespace
@@ -230,15 +248,17 @@ std::string check_reader_masks(const component_list& all, const component& write
                                const former_output& former) {
     if (auto why = check_topics(all, writer, former.topics); !why.empty() || !former.aliases)
         return why;
-    for (const auto& route : writer.routes) {
-        for (const auto& each : route.aliases) {
-            if (route.to.empty() ||
-                std::ranges::count(*former.aliases, alias_text(route, each)) > 0)
-                continue;
-            if (auto why = check_alias(all, route.to, each); !why.empty()) return why;
-        }
-    }
-    return {};
+    const auto found = check_aliases(all, writer, *former.aliases);
+    return found.empty() ? "" : found.front().text + ", and then restart this component";
+}
+
+std::vector<exposed_column> find_exposed_columns(const component_list& all) {
+    std::vector<exposed_column> out;
+    if (std::ranges::none_of(all, [](const component* each) { return has_field_masks(*each); }))
+        return out;
+    for (const auto* each : all)
+        std::ranges::move(check_aliases(all, *each, {}), std::back_inserter(out));
+    return out;
 }
 
 }  // namespace weir::connect::pipeline

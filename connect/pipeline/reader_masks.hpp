@@ -12,6 +12,16 @@ std::vector<former_topic> named_outputs(const component& writer);
 // "TOPIC: COLUMN AS NAME" for each column whose value its SQL returns under another name.
 std::vector<std::string> list_aliases(const component& writer);
 
+struct exposed_column {
+    const component* sink = nullptr;
+    const component* writer = nullptr;
+    std::string text;  // with the remedy
+    // By MaskField. A column that is only left out may have been renamed on purpose.
+    bool is_masked = false;
+};
+// The hidden columns that sinks get under other names, whatever the former definitions were.
+std::vector<exposed_column> find_exposed_columns(const component_list& all);
+
 // Why `writer` may not run; empty if it may.
 std::string check_reader_masks(const component_list& all, const component& writer,
                                const former_output& former);

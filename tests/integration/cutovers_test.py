@@ -7,6 +7,7 @@ from sync_pair import EVOLVING, full_scenario, main
 
 ITEMS = """create table items(id int primary key, n int, at timestamp);
     insert into items select g, g, '2024-01-01 07:00' from generate_series(1, 3) g"""
+SCHEMAS = {"converter": "json_schema"}
 COPY = "select id, n from report"
 
 
@@ -278,6 +279,42 @@ def source_whose_idle_slot_was_replaced_reports_the_gap(sync):
     run_alone("shop", on_gap="resnapshot")
     sync.reload(capture(sync, "east"))
     problem(sync, "east", "are missing")
+
+
+@full_scenario
+def bytes_as_text_are_a_problem_also_after_the_undo(sync):
+    sync.source("create table items(id int primary key, n int, b bytea); "
+                "insert into items values (1, 0, 'ab')")
+    sync.start(SCHEMAS, PLAIN | SCHEMAS).equal("items")
+    sync.reload(sync.components(SCHEMAS, PLAIN | SCHEMAS | {"binary.handling.mode": "hex"}))
+    sync.until(lambda: sync.source("update items set n = n + 1") or sync.weir.trace("copy"), "text")
+    problem(sync, "copy", "has the type bytea")
+    sync.reload(sync.components(SCHEMAS, PLAIN | SCHEMAS))
+    problem(sync, "shop", "binary.handling.mode.*weir reset shop")
+    reset(sync, "shop")
+    sync.equal("items")
+
+
+@full_scenario
+def defaults_in_place_of_null_are_a_problem_after_the_undo(sync):
+    sync.source("create table items(id int primary key, note text default 'x'); "
+                "insert into items values (1, null)")
+    filling = {"value.converter.replace.null.with.default": True}
+    sync.start(SCHEMAS, PLAIN | SCHEMAS | filling).expect("select note from items", "x")
+    sync.reload(sync.components(SCHEMAS, PLAIN | SCHEMAS))
+    problem(sync, "shop", "replace.null.with.default.*weir reset shop")
+    reset(sync, "shop")
+    sync.equal("items")
+
+
+@full_scenario
+def own_placeholder_is_not_written_as_a_value(sync):
+    sync.source("create table items(id int primary key, n int, body text); "
+                "alter table items alter body set storage external; "
+                "insert into items values (1, 0, repeat('x', 9000))")
+    sync.start(SCHEMAS, PLAIN | SCHEMAS | {"unavailable.value.placeholder": "?"}).equal("items")
+    sync.source("update items set n = 1")
+    sync.equal("items")
 
 
 if __name__ == "__main__":

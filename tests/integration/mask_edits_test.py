@@ -89,6 +89,19 @@ def alias_is_refused_also_after_a_drop_and_in_another_topic(sync):
 
 
 @full_scenario
+def alias_of_a_transform_that_is_added_again_is_a_problem(sync):
+    readers = sinks(sync, "out", mask())
+    start(sync, with_sql(sync, "name, email") + readers)
+    sync.reload(capture(sync) + readers)
+    edited = with_sql(sync, "name, email, lower(email) as contact")
+    assert 'as "contact"' in effects(sync, edited + readers)["t"]
+    sync.reload(edited + readers)
+    sync.until(lambda: "would write its values" in sync.weir.page("/health"), "the problem")
+    sync.reload(edited + sinks(sync, "out", mask("email,contact")))
+    sync.until(lambda: "would write its values" not in sync.weir.page("/health"), "its end")
+
+
+@full_scenario
 def hidden_column_does_not_become_a_key_column(sync):
     def text(email, group):
         sql = f'select id, {email} from "{TOPIC}" group by {group}'

@@ -137,7 +137,8 @@ std::vector<std::string> roundings_of(const outline_change& change, const target
         const bool parses_text =
             is_text && (column.family == type_family::number ||
                         column.family == type_family::decimal || may_round(column));
-        if (!parses_text && !rounds(column, each.type)) continue;
+        const bool is_encoded = each.type == "text" && column.family == type_family::bytea;
+        if (!parses_text && !is_encoded && !rounds(column, each.type)) continue;
         out.push_back(
             "column " + each.name + " of table " + table.name.text() + " has the type " +
             column.declared_type + ", which rounds or alters its new values; run: ALTER TABLE " +

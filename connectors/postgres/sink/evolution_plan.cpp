@@ -174,7 +174,7 @@ class evolution_planner {
                 return true;
             }
             out_.obstacle = text + "copy them if you need them, then run: DELETE FROM " +
-                            in_.name.quoted() + ";";
+                            in_.name.quoted() + "; If this message returns, reset the sink";
             return false;
         }
         out_.warnings.push_back(text + "they stay, with null in the added columns");

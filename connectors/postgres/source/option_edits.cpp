@@ -47,6 +47,7 @@ class key_steps {
         const auto list =
             base::json::value::parse(settings.key_steps).value_or(base::json::value());
         for (const auto& each : list.items()) {
+            fills_nulls_ |= each["defaults"].is_true();
             auto& added = steps_.emplace_back();
             added.key = each["key"].string();
             added.field = each["field"].string();
@@ -88,6 +89,7 @@ class key_steps {
         return out;
     }
 
+    bool fills_nulls() const { return fills_nulls_; }
     bool always_skips(char operation) const {
         return std::ranges::any_of(steps_, [&](const step& each) {
             return !each.topics && (each.skipped & operation_bit(operation)) != 0;
@@ -106,6 +108,7 @@ class key_steps {
         std::uint32_t skipped = 0;  // see operation_bit()
     };
     std::vector<step> steps_;
+    bool fills_nulls_ = false;
 };
 
 // One of the forms whose values are the same in plain JSON.
@@ -167,29 +170,39 @@ std::uint32_t options_checksum(const source_settings& settings, const event_opti
 constexpr std::uint32_t column_bits = 0xffff;
 constexpr std::uint32_t step_bit = 0x8000;
 
-// The options that may round values. Their items count down from a number that no column has.
-constexpr std::string_view rounding_options[] = {"decimal.handling.mode", "time.precision.mode",
-                                                 "interval.handling.mode", "money.fraction.digits"};
-constexpr std::uint32_t first_rounding = 0x7fff;
+// The options that may alter values. Their items count down from a number that no column has.
+constexpr std::string_view altering_options[] = {
+    "decimal.handling.mode", "time.precision.mode",       "interval.handling.mode",
+    "money.fraction.digits", "replace.null.with.default", "binary.handling.mode",
+    "binary.handling.mode",  "binary.handling.mode"};
+constexpr std::uint32_t first_alteration = 0x7fff;
 
-bool is_rounding(std::uint32_t item) {
-    return item <= first_rounding && first_rounding - item < std::size(rounding_options);
+bool is_alteration(std::uint32_t item) {
+    return item <= first_alteration && first_alteration - item < std::size(altering_options);
 }
 
-// 0 if the options round no value of the column.
-std::uint32_t rounding_of(const column& field, const value_options& values) {
+// Adds the items of the options that alter values of the column.
+void add_alterations(const column& field, const value_options& values, bool fills_nulls,
+                     std::vector<std::uint32_t>& into) {
     constexpr oid numeric_array = 1231;
     const bool is_decimal = field.type == oids::numeric || field.type == numeric_array;
     const bool is_time = field.type == oids::timestamp || field.type == oids::time;
     const bool has_microseconds = field.modifier < 0 || field.modifier > 3;
-    const bool rounds[] = {
+    const auto binary = field.type == oids::bytea ? values.binary : binary_mode::bytes;
+    const bool alters[] = {
         is_decimal && values.decimal == decimal_mode::as_double,
         is_time && has_microseconds && values.time == time_mode::connect,
         field.type == oids::interval && values.interval == interval_mode::numeric,
-        field.type == oids::money && values.money_fraction_digits < 2};
-    static_assert(std::size(rounds) == std::size(rounding_options));
-    const auto index = static_cast<std::uint32_t>(std::ranges::find(rounds, true) - rounds);
-    return index < std::size(rounds) ? first_rounding - index : 0;
+        field.type == oids::money && values.money_fraction_digits < 2,
+        fills_nulls && field.initial && !field.not_null,
+        binary == binary_mode::base64,
+        binary == binary_mode::base64_url_safe,
+        binary == binary_mode::hex};
+    static_assert(std::size(alters) == std::size(altering_options));
+    for (std::uint32_t index = 0; index < std::size(alters); ++index) {
+        const auto item = first_alteration - index;
+        if (alters[index] && std::ranges::count(into, item) == 0) into.push_back(item);
+    }
 }
 
 std::uint32_t hidden_by_step(const std::string& omission) {
@@ -239,9 +252,10 @@ std::string flaw_of_table(const source_settings& settings, const stored_position
         if ((each & step_bit) != 0)
             return "the topic of " + name +
                    " lacks values or changes that a former step of `smt` has left out";
-        if (is_rounding(each) && is_edited && !now.is_exact)
+        if (is_alteration(each) && is_edited && !now.is_exact)
             return "the earlier records of " + name + " have values that a former " +
-                   std::string(rounding_options[first_rounding - each]) + " has rounded";
+                   std::string(altering_options[first_alteration - each]) +
+                   " has rounded or altered";
         if (is_edited && !now.is_exact)
             return "the earlier records of " + name +
                    " lack values that a column rule has hidden, or have hidden them in another way";
@@ -279,8 +293,8 @@ record_forms forms_of(const source_settings& settings, const opened_stream& open
             const auto* change = is_excluded ? nullptr : events.columns.change_of(of, each);
             if (is_excluded || change != nullptr)
                 into.hidden.push_back(hidden_by_rule(each, change));
-            const auto rounding = into.is_exact ? 0 : rounding_of(each, events.values);
-            if (rounding != 0 && !still_hides(into, rounding)) into.hidden.push_back(rounding);
+            if (!into.is_exact)
+                add_alterations(each, events.values, all_steps.fills_nulls(), into.hidden);
         }
         const auto steps = all_steps.of_topic(topic_of(of, events));
         for (const auto& each : steps.omissions)
@@ -346,7 +360,7 @@ std::string find_lifted_rule(const stored_position& stored, const record_forms& 
         const auto was = stored.earlier.forms.find(name);
         if (was == stored.earlier.forms.end() || was->second.options == form.options) continue;
         const auto is_uncovered = [&](std::uint32_t item) {
-            return (item & step_bit) == 0 && !is_rounding(item) &&
+            return (item & step_bit) == 0 && !is_alteration(item) &&
                    !hides_column(form, item & column_bits);
         };
         if (std::ranges::any_of(was->second.hidden, is_uncovered))

@@ -110,7 +110,9 @@ TEST(check_reader_masks, refuses_only_a_new_alias_of_a_hidden_column) {
     EXPECT_THAT(check_after(without), HasSubstr("as \"mail\""));
     EXPECT_EQ(check_after({.aliases = list_aliases(sql)}), "");
     EXPECT_EQ(check_after({}), "");
+    EXPECT_EQ(find_exposed_columns({&sql, &next, &sink}).at(0).writer, &sql);
     sink.smt[0].options = {{"fields", "email,mail,_key"}};
+    EXPECT_TRUE(find_exposed_columns({&sql, &next, &sink}).empty());
     EXPECT_EQ(check_after(without), "");
     for (const auto* name : {"contact", "_key"}) {
         next.routes[0].aliases = {{"mail", name}};
