@@ -232,9 +232,16 @@ void forecast_reader(const component_edit& edit, component_plan& into) {
                               size->unread)});
     }
     const auto unread = now.from_beginning ? size->unread : 0;
+    const bool has_other_group = before != nullptr && before->group != now.group && !edit.is_reset;
     // Such a connector may keep its offsets in the destination, whatever the group is.
-    const bool decides_itself = before != nullptr && before->group != now.group && !edit.is_reset &&
-                                has_plan_hook(*edit.now);
+    const bool decides_itself = has_other_group && has_plan_hook(*edit.now);
+    if (has_other_group && !decides_itself && size->has_offsets) {
+        into.add({effect_kind::load,
+                  fmt::format("it continues at the offsets that the group {} already has, so it "
+                              "writes again what it has read since with the group {}",
+                              now.group, before->group),
+                  "first copy those offsets with kafka-consumer-groups.sh"});
+    }
     if (into.outcome == action::restarted && (unread == 0 || decides_itself)) return;
     if (into.outcome == action::restarted) into.outcome = action::reloaded;
     into.records = unread + size->backlog;

@@ -175,6 +175,18 @@ std::vector<std::string> hidden_inputs(const component& sink, std::string_view t
     return out;
 }
 
+std::optional<std::string> event_delimiter(const component& sink, std::string_view topic) {
+    for (const auto& step : sink.smt) {
+        if (excludes_topic(step, topic)) continue;
+        const auto type = short_type(step.type);
+        if (may_unwrap(step) || type == "ExtractField$Value") return std::nullopt;
+        if (type != "Flatten$Value") continue;
+        const auto delimiter = kafka::value_of(step.options, "delimiter");
+        return delimiter.empty() ? "." : std::string(delimiter);
+    }
+    return std::nullopt;
+}
+
 bool names_table_by_topic(const component& sink, bool is_event) {
     const auto is_fixed = [](const data::transform_step& step) {
         if (!step.predicate.empty() && !tests_topic(step)) return false;

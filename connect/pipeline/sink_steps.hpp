@@ -38,6 +38,9 @@ std::optional<std::string> find_lost_omission(const component& sink, const topic
 // because a renamed one is then left out anyway.
 std::vector<std::string> hidden_inputs(const component& sink, std::string_view topic);
 
+// The delimiter with which the sink would flatten a change event; nothing if it would not.
+std::optional<std::string> event_delimiter(const component& sink, std::string_view topic);
+
 // Whether the table of a record follows from its topic after the steps, and all records of an input
 // get the same one.
 bool names_table_by_topic(const component& sink, bool is_event);

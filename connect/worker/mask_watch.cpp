@@ -59,6 +59,51 @@ std::string describe(const kafka::message& at, const core::field_history::rename
         fmt::join(found.added, "\", \""));
 }
 
+bool has_value(const weir_value& row, std::string_view name) {
+    const auto* field = data::find_field(row, name);
+    return field != nullptr && !data::is_null(*field);
+}
+
+// A field of the row that Flatten or `add.fields` has made of a hidden one; empty if it has none.
+std::string_view find_copied_field(const weir_value& row, std::span<const std::string_view> names,
+                                   std::span<const std::string> hidden) {
+    for (const auto name : names) {
+        const bool is_added = name.starts_with("__");
+        const auto path = name.substr(is_added ? 2 : 0);
+        const auto side = path.substr(0, path.find_first_of("._"));
+        if ((side != "before" && side != "after") || side == path) continue;
+        const auto field = path.substr(side.size() + 1);
+        if (std::ranges::count(hidden, field) == 0 || std::ranges::count(hidden, name) > 0)
+            continue;
+        // A table may have such a column too.
+        const bool is_flat_event =
+            std::ranges::count(names, "op") > 0 && std::ranges::count(names, field) == 0;
+        if ((is_added || is_flat_event) && has_value(row, name)) return name;
+    }
+    return {};
+}
+
+// The same for the field that the sink's own Flatten will make.
+std::string find_flattened_field(const weir_value& event, const std::string& delimiter,
+                                 std::span<const std::string> hidden) {
+    for (const auto* side : {"after", "before"}) {
+        const auto* row = data::find_field(event, side);
+        if (row == nullptr || data::is_null(*row)) continue;
+        for (const auto& each : hidden) {
+            auto name = fmt::format("{}{}{}", side, delimiter, each);
+            if (has_value(*row, each) && std::ranges::count(hidden, name) == 0) return name;
+        }
+    }
+    return {};
+}
+
+std::unexpected<run_end> exposure(const kafka::message& at, std::string_view field) {
+    return std::unexpected(cannot_heal(
+        fmt::format("{}-{}@{} would be written with a hidden value in the field \"{}\"; hide that "
+                    "name too, or list the fields to write",
+                    at.topic, at.partition, at.offset, field)));
+}
+
 }  // namespace
 
 mask_watch::mask_watch(const task_setup& setup)
@@ -118,19 +163,24 @@ read_result mask_watch::check_key(const kafka::message& message, const watched_t
     return {};
 }
 
+mask_watch::watched_topic mask_watch::watch(const std::string& name,
+                                            const record_decoder& decoder) const {
+    const auto& sink = *setup_.component;
+    const auto& ask = setup_.options->shape_of;
+    const auto role = data::role_in(decoder.types_header());
+    return {.hidden = pipeline::hidden_inputs(sink, name),
+            .shape = ask ? ask(name) : pipeline::topic_shape::unknown,
+            .writes_key = !sink.smt.empty() &&
+                          pipeline::writes_input_key(sink, role && data::is_view_role(*role)),
+            .delimiter = pipeline::event_delimiter(sink, name)};
+}
+
 read_result mask_watch::check_row(const kafka::message& message, const record_decoder& decoder) {
     using enum pipeline::topic_shape;
     auto found = topics_.find(message.topic);
     if (found == topics_.end()) {
         const std::string name(message.topic);
-        watched_topic added{.hidden = pipeline::hidden_inputs(*setup_.component, name)};
-        const auto& ask = setup_.options->shape_of;
-        if (ask) added.shape = ask(name);
-        const auto role = data::role_in(decoder.types_header());
-        added.writes_key =
-            !setup_.component->smt.empty() &&
-            pipeline::writes_input_key(*setup_.component, role && data::is_view_role(*role));
-        found = topics_.emplace(name, std::move(added)).first;
+        found = topics_.emplace(name, watch(name, decoder)).first;
     }
     auto& [name, topic] = *found;
     const auto& value = decoder.original();
@@ -138,12 +188,21 @@ read_result mask_watch::check_row(const kafka::message& message, const record_de
     const auto* after = data::find_field(value, "after");
     const bool is_event =
         source != nullptr && after != nullptr && data::find_field(value, "op") != nullptr;
-    // Only these records have the same fields until an edit or a migration changes them.
-    const bool is_typed = !decoder.types_header().empty() || value.kind == WEIR_STRUCT;
-    if (!is_event && !(is_typed && topic.shape == one_table)) return {};
+    if (is_event && topic.delimiter) {
+        const auto field = find_flattened_field(value, *topic.delimiter, topic.hidden);
+        if (!field.empty()) return exposure(message, field);
+    }
+    const bool is_typed =
+        !decoder.types_header().empty() || value.kind == WEIR_STRUCT ||
+        (value.kind == WEIR_MAP && value.schema != nullptr && value.schema->type == WEIR_STRUCT);
+    if (!is_event && !is_typed) return {};
     const auto& row = is_event ? *after : value;
     names_.clear();
     add_names(row, names_);
+    if (const auto field = find_copied_field(row, names_, topic.hidden); !field.empty())
+        return exposure(message, field);
+    // Only these records have the same fields until an edit or a migration changes them.
+    if (!is_event && topic.shape != one_table) return {};
     if (names_.empty()) return {};
     const auto omitted = omitted_columns(decoder.types_header(), row);
     names_.insert(names_.end(), omitted.begin(), omitted.end());

@@ -24,10 +24,12 @@ class mask_watch {
         std::vector<std::string> hidden;
         pipeline::topic_shape shape = pipeline::topic_shape::unknown;
         bool writes_key = false;
+        std::optional<std::string> delimiter = {};  // see pipeline::event_delimiter()
         core::field_history fields = {};
     };
 
     read_result check_row(const kafka::message& message, const record_decoder& decoder);
+    watched_topic watch(const std::string& name, const record_decoder& decoder) const;
     void add_key_names(const weir_value& key);
     read_result check_key(const kafka::message& message, const watched_topic& topic,
                           std::uint32_t table) const;

@@ -231,6 +231,7 @@ void sink_group::note_bad_record(const kafka::message& message) {
     if (!follows_edits_ || !is_captured_) return;
     const core::partition_name name(std::string(message.topic), message.partition);
     clocks_[name].note_bad_record(decoding_checksum(*setup_.component, name.first));
+    report_edits(name);
 }
 
 void sink_group::report_edits(const core::partition_name& name) {
@@ -251,6 +252,13 @@ void sink_group::report_edits(const core::partition_name& name) {
         problem_ = fmt::format(
             "it has skipped bad records of {} with its former converters, `smt`, insert.mode or "
             "key, so the table may lack changes that it can now write; run `weir reset {}`",
+            name.first, sink.name);
+    } else if (note.decoding != 0 && sink.errors.dead_letter_topic.empty() &&
+               sink.settings.text("insert.mode") != "insert") {
+        problem_ = fmt::format(
+            "it has skipped bad records of {}, so the table may lack their changes. Remove the "
+            "cause that the log names; if it lies in the records, delete the topic and run `weir "
+            "snapshot` for its table. Then run `weir reset {}`. To accept bad records, set `dlq`",
             name.first, sink.name);
     } else if (note.lacks_tombstone && deletes_by_key(sink)) {
         problem_ = fmt::format(

@@ -2,9 +2,10 @@
 Method: a Postgres copy and a file behind a capture; both are searched for the clear values."""
 import pathlib
 
+from node import wait_for
 from postgres_capture import component
 from sync_edits import PLAIN, effects, problem, reset
-from sync_pair import EVOLVING, full_scenario, main
+from sync_pair import EVOLVING, SECONDS, full_scenario, main
 
 USERS = """create table users(id int primary key, name text, email text);
     insert into users select g, 'n', 'secret' || g from generate_series(1, 3) g"""
@@ -99,6 +100,37 @@ def alias_of_a_transform_that_is_added_again_is_a_problem(sync):
     sync.until(lambda: "would write its values" in sync.weir.page("/health"), "the problem")
     sync.reload(edited + sinks(sync, "out", mask("email,contact")))
     sync.until(lambda: "would write its values" not in sync.weir.page("/health"), "its end")
+
+
+@full_scenario
+def steps_do_not_bypass_an_excluded_field(sync):
+    """Each case has a source and a sink of its own, with Connect's schemas."""
+    flatten = {"type": "Flatten$Value", "delimiter": "_"}
+    cases = {  # the steps of the source, those that the edit adds, and those that the sink gets
+        "renamed": ([UNWRAP], [{"type": "ReplaceField$Value", "renames": "email:mail"}], []),
+        "flat": ([], [flatten], []),
+        "own": ([], [], [flatten]),
+        "added": ([], [UNWRAP | {"add.fields": "after.email"}], [])}
+
+    def text(is_edited):
+        schemas, out = {"converter": "json_schema"}, ""
+        for name, (steps, added, own) in cases.items():
+            out += capture(sync, name, smt=steps + added * is_edited, **schemas)
+            out += sync.sink(f"{name}_copy", EVOLVING | schemas | {
+                "from": [f"{name}.*"], "table": name, "field.exclude.list": ["email"],
+                "insert.mode": "upsert", "primary.key.mode": "record_key", "smt": own * is_edited})
+        return out
+
+    sync.source(USERS)
+    sync.weir.write(text(False))
+    sync.weir.start()
+    for name in cases:
+        sync.expect(f"select id from {name}", 1, 2, 3)
+    sync.reload(text(True))
+    for name in cases:
+        wait_for(lambda name=name: sync.source("update users set name = name || '+'") or
+                 "hidden" in sync.weir.trace(f"{name}_copy"), SECONDS, f"{name} stops")
+        assert "secret" not in str(sync.target(f"table {name}"))
 
 
 @full_scenario

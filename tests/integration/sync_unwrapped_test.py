@@ -78,6 +78,7 @@ def wrong_converter_is_undone(sync):
         return "not a JSON object" in sync.weir.log()
 
     sync.until(is_skipped, "a skipped record")
+    problem(sync, "copy", "skipped bad records.*set `dlq`")
     sync.reload(sync.components(sink, source))
     problem(sync, "copy", "skipped bad records.*weir reset copy")
     reset(sync, "copy")

@@ -66,6 +66,25 @@ bool shows_argument(const syntax_node& node, std::size_t index) {
     }
 }
 
+bool is_whole_record(std::string_view column) {
+    return column == "_value" || column == "_before";
+}
+
+// The column that `_value::jsonb -> 'after' ->> 'email'` shows; empty for other expressions.
+std::string member_of_record(const syntax_node& node) {
+    const auto is_step = [](const syntax_node& each) {
+        return each.kind == node_kind::operation && (each.text == "->" || each.text == "->>") &&
+               each.arguments.size() == 2 && each.arguments[1].kind == node_kind::string;
+    };
+    if (!is_step(node)) return {};
+    const auto* base = &node;
+    while (is_step(*base) || base->kind == node_kind::cast)
+        base = &base->arguments.front();
+    if (base->kind != node_kind::column || !is_whole_record(base->names.back())) return {};
+    const auto& name = node.arguments[1].text;
+    return name == "after" || name == "before" ? "*" : name;
+}
+
 class origin_finder {
   public:
     // All references to a query of WITH share its result.
@@ -133,11 +152,13 @@ class origin_finder {
                 for (const auto& each : of_select(*node.select))
                     out.insert(each.columns.begin(), each.columns.end());
             }
+            if (auto member = member_of_record(node); !member.empty())
+                out.insert(std::move(member));
             if (node.kind != node_kind::column) continue;
             const auto& name = node.names.back();
             const bool is_row =
                 &node != &value && node.names.size() == 1 && from.names.contains(name);
-            out.insert(is_row ? "*" : name);
+            out.insert(is_row || is_whole_record(name) ? "*" : name);
             for (const auto& each : from.outputs) {
                 if (each.name == name) out.insert(each.columns.begin(), each.columns.end());
             }

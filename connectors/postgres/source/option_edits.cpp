@@ -172,9 +172,10 @@ constexpr std::uint32_t step_bit = 0x8000;
 
 // The options that may alter values. Their items count down from a number that no column has.
 constexpr std::string_view altering_options[] = {
-    "decimal.handling.mode", "time.precision.mode",       "interval.handling.mode",
-    "money.fraction.digits", "replace.null.with.default", "binary.handling.mode",
-    "binary.handling.mode",  "binary.handling.mode"};
+    "decimal.handling.mode",     "time.precision.mode",       "interval.handling.mode",
+    "money.fraction.digits",     "replace.null.with.default", "binary.handling.mode",
+    "binary.handling.mode",      "binary.handling.mode",      "include.unknown.datatypes",
+    "field.name.adjustment.mode"};
 constexpr std::uint32_t first_alteration = 0x7fff;
 
 bool is_alteration(std::uint32_t item) {
@@ -182,8 +183,10 @@ bool is_alteration(std::uint32_t item) {
 }
 
 // Adds the items of the options that alter values of the column.
-void add_alterations(const column& field, const value_options& values, bool fills_nulls,
-                     std::vector<std::uint32_t>& into) {
+void add_alterations(const column& field, const event_options& events, const type_map& types,
+                     bool fills_nulls, std::vector<std::uint32_t>& into) {
+    const auto& values = events.values;
+    schema_book book;
     constexpr oid numeric_array = 1231;
     const bool is_decimal = field.type == oids::numeric || field.type == numeric_array;
     const bool is_time = field.type == oids::timestamp || field.type == oids::time;
@@ -197,7 +200,10 @@ void add_alterations(const column& field, const value_options& values, bool fill
         fills_nulls && field.initial && !field.not_null,
         binary == binary_mode::base64,
         binary == binary_mode::base64_url_safe,
-        binary == binary_mode::hex};
+        binary == binary_mode::hex,
+        !values.unknown_types &&
+            !make_codec({.type = field.type, .modifier = field.modifier}, types, values, book),
+        field_name_of(field.name, events) != field.name};
     static_assert(std::size(alters) == std::size(altering_options));
     for (std::uint32_t index = 0; index < std::size(alters); ++index) {
         const auto item = first_alteration - index;
@@ -293,8 +299,8 @@ record_forms forms_of(const source_settings& settings, const opened_stream& open
             const auto* change = is_excluded ? nullptr : events.columns.change_of(of, each);
             if (is_excluded || change != nullptr)
                 into.hidden.push_back(hidden_by_rule(each, change));
-            if (!into.is_exact)
-                add_alterations(each, events.values, all_steps.fills_nulls(), into.hidden);
+            if (!into.is_exact && !is_excluded)
+                add_alterations(each, events, types, all_steps.fills_nulls(), into.hidden);
         }
         const auto steps = all_steps.of_topic(topic_of(of, events));
         for (const auto& each : steps.omissions)

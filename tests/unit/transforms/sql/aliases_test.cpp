@@ -34,6 +34,12 @@ TEST(aliases_of, follow_inner_selects_to_the_outputs) {
     EXPECT_EQ(aliases("SELECT jsonb_build_object('a', a, 'x', b) AS _value FROM t"), "b>x ");
 }
 
+TEST(aliases_of, follow_the_whole_record_and_its_members) {
+    EXPECT_EQ(aliases("SELECT _value AS x, _before AS y FROM t"), "*>x *>y ");
+    EXPECT_EQ(aliases("SELECT _value::jsonb -> 'after' ->> 'a' AS x FROM t"), "a>x ");
+    EXPECT_EQ(aliases("SELECT _value::jsonb -> 'after' AS x, doc ->> 'a' AS y FROM t"), "*>x ");
+}
+
 TEST(aliases_of, need_little_memory_for_nested_stars) {
     std::string sql = "SELECT a AS b FROM t";
     for (int level = 0; level < 40; ++level)
