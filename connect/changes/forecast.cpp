@@ -141,6 +141,11 @@ void add_unchanged_data(const component& before, const component& now, component
         add_sink_steps(before, now, into);
     if (now.kind == component_kind::source && now.type == "postgres")
         add_capture_steps(before, now, into);
+    if (!before.from_beginning && now.from_beginning && !now.is_stateful) {
+        into.add({effect_kind::leftover,
+                  "`start` applies only to topics without offsets, so skipped records stay unread",
+                  "to read them, " + reset_command(now)});
+    }
     if (before.partitions != now.partitions) {
         into.add({effect_kind::leftover, "existing topics keep their number of partitions",
                   "to change it, delete them and " + reset_command(now)});
@@ -263,8 +268,9 @@ void forecast_view(const component_edit& edit, component_plan& into) {
                   "it discards the state of its former SQL, and deletes the rows in its output"});
     } else {
         into.add({effect_kind::leftover,
-                  "if its input is a stream, earlier results stay in the output; if it is a table, "
-                  "all rows that its SQL does not compute from the input are deleted"});
+                  "if its input is a table, all rows that its SQL does not compute from the input "
+                  "are deleted; earlier results stay if the input is a stream, the SQL reads _op, "
+                  "or another component writes the output"});
     }
     if (!to.component().is_stateful) return;
     if (!found->missing_inputs.empty()) {

@@ -92,7 +92,7 @@ void edit_watch::review(const load_function& load, bool has_failures) {
     auto found = outputs_.review(all, now >= complete_at_);
     for (const auto& each : pipeline::find_exposed_columns(all)) {
         // A refused writer shows the same text itself.
-        if (each.is_masked && masks_.check(all, *each.writer).empty())
+        if (each.is_certain && masks_.check(all, *each.writer).empty())
             found.push_back(fmt::format("transform.{}: {}", each.writer->name, each.text));
     }
     masks_lock.unlock();

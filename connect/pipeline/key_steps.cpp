@@ -66,6 +66,9 @@ std::string describe_key_steps(const std::vector<data::transform_step>& steps, b
         const bool drops_tombstones = is_filter(step) && step.predicate.ends_with("Tombstone");
         if (may_unwrap(step)) entry.set("truncates", true);
         if (rewrites_deletes(step)) entry.set("rewrites", true);
+        const auto defaults = kafka::value_of(step.options, "replace.null.with.default");
+        if (base::lower(defaults) == "true" && !step.type.ends_with("Key"))
+            entry.set("defaults", true);
         if (needs_tombstones(step)) entry.set("needs_tombstones", true);
         if (leaves_out_deletes(step) || (drops_tombstones && unwraps)) {
             entry.set("deletes", true);
@@ -83,9 +86,6 @@ std::string describe_key_steps(const std::vector<data::transform_step>& steps, b
         for (const auto each : base::split(kafka::value_of(step.options, "fields"), ','))
             copied.insert(base::trim(each));
     }
-    for (const auto& each : steps)
-        fills_nulls |=
-            base::lower(kafka::value_of(each.options, "replace.null.with.default")) == "true";
     if (fills_nulls) out.push_back(base::json::value::object({{"defaults", true}}));
     return out.empty() ? "" : base::json::value::array_of(out).dump();
 }

@@ -152,6 +152,19 @@ bool mentions(std::string_view sql, std::string_view name) {
     return false;
 }
 
+// With input = "text", the column `message` has the whole record. So has a line of a log, whose
+// sink's masks are not meant for it, so only an edit counts.
+bool returns_text(const component& writer) {
+    return writer.stream.input == data::stream_input::text &&
+           (selects_all(writer) || mentions(writer.stream.sql, "message"));
+}
+
+std::vector<alias> aliases_in(const data::stream_route& route, bool with_text) {
+    auto out = route.aliases;
+    if (with_text) out.emplace_back("*", "message");
+    return out;
+}
+
 // `first`, and the fields that further SQL may fill from it.
 std::vector<topic_field> fields_after(const component_list& all, const topic_field& first) {
     std::vector out = {first};
@@ -165,7 +178,10 @@ std::vector<topic_field> fields_after(const component_list& all, const topic_fie
                 if (!base::glob_matches(route.from, topic)) continue;
                 if (selects_all(*each) || mentions(each->stream.sql, name)) add({route.to, name});
                 for (const auto& [column, other_name] : route.aliases) {
-                    if (column == name || column == "*") add({route.to, other_name});
+                    // A whole row keeps the names of its columns.
+                    const bool is_same_row = column == "*" && other_name == "_value";
+                    if (column == name || column == "*")
+                        add({route.to, is_same_row ? name : other_name});
                 }
             }
         }
@@ -202,18 +218,20 @@ bool masks_column(const component& sink, std::string_view column) {
 
 // Of the aliases that are not among the `accepted` ones.
 std::vector<exposed_column> check_aliases(const component_list& all, const component& writer,
-                                          std::span<const std::string> accepted) {
+                                          std::span<const std::string> accepted, bool with_text) {
     std::vector<exposed_column> out;
     const auto check = [&](const std::string& output, const alias& of) {
+        const bool joins = std::ranges::count(writer.routes, output, &data::stream_route::to) > 1;
         for (const auto& field : fields_after(all, {output, of.second})) {
             for (const auto* each : all) {
                 if (auto why = check_field(*each, field, of.first); !why.empty())
-                    out.push_back({each, &writer, std::move(why), masks_column(*each, of.first)});
+                    out.push_back(
+                        {each, &writer, std::move(why), !joins && masks_column(*each, of.first)});
             }
         }
     };
     for (const auto& route : writer.routes) {
-        for (const auto& each : route.aliases) {
+        for (const auto& each : aliases_in(route, with_text)) {
             if (!route.to.empty() && std::ranges::count(accepted, alias_text(route, each)) == 0)
                 check(route.to, each);
         }
@@ -226,7 +244,7 @@ std::vector<exposed_column> check_aliases(const component_list& all, const compo
 std::vector<std::string> list_aliases(const component& writer) {
     std::set<std::string> out;
     for (const auto& route : writer.routes) {
-        for (const auto& each : route.aliases)
+        for (const auto& each : aliases_in(route, returns_text(writer)))
             out.insert(alias_text(route, each));
     }
     return {out.begin(), out.end()};
@@ -248,7 +266,7 @@ std::string check_reader_masks(const component_list& all, const component& write
                                const former_output& former) {
     if (auto why = check_topics(all, writer, former.topics); !why.empty() || !former.aliases)
         return why;
-    const auto found = check_aliases(all, writer, *former.aliases);
+    const auto found = check_aliases(all, writer, *former.aliases, returns_text(writer));
     return found.empty() ? "" : found.front().text + ", and then restart this component";
 }
 
@@ -257,7 +275,7 @@ std::vector<exposed_column> find_exposed_columns(const component_list& all) {
     if (std::ranges::none_of(all, [](const component* each) { return has_field_masks(*each); }))
         return out;
     for (const auto* each : all)
-        std::ranges::move(check_aliases(all, *each, {}), std::back_inserter(out));
+        std::ranges::move(check_aliases(all, *each, {}, false), std::back_inserter(out));
     return out;
 }
 

@@ -16,8 +16,9 @@ struct exposed_column {
     const component* sink = nullptr;
     const component* writer = nullptr;
     std::string text;  // with the remedy
-    // By MaskField. A column that is only left out may have been renamed on purpose.
-    bool is_masked = false;
+    // A column that is left out, not masked, may have been renamed on purpose. In a join, the
+    // column may be a namesake from another table.
+    bool is_certain = false;
 };
 // The hidden columns that sinks get under other names, whatever the former definitions were.
 std::vector<exposed_column> find_exposed_columns(const component_list& all);

@@ -62,6 +62,25 @@ std::set<std::string> omissions_in(const component& sink, const std::string& top
     return out;
 }
 
+// Empty if the step makes no field of that column.
+std::string name_of_copy(const data::transform_step& step, const event_copy& of) {
+    const auto option = [&](std::string_view name, std::string_view initial) {
+        const auto is_it = [&](const auto& each) { return each.first == name; };
+        return std::ranges::any_of(step.options, is_it) ? kafka::value_of(step.options, name)
+                                                        : initial;
+    };
+    if (step.type.ends_with("Flatten$Value"))
+        return fmt::format("{}{}{}", of.side, option("delimiter", "."), of.column);
+    for (const auto item : base::split(option("add.fields", ""), ',')) {
+        const auto colon = item.find(':');
+        if (base::trim(item.substr(0, colon)) != fmt::format("{}.{}", of.side, of.column)) continue;
+        const auto prefix = option("add.fields.prefix", "__");
+        return colon == item.npos ? fmt::format("{}{}_{}", prefix, of.side, of.column)
+                                  : fmt::format("{}{}", prefix, base::trim(item.substr(colon + 1)));
+    }
+    return {};
+}
+
 }  // namespace
 
 sink_filters filters_of(const component& sink, std::string_view topic) {
@@ -175,16 +194,27 @@ std::vector<std::string> hidden_inputs(const component& sink, std::string_view t
     return out;
 }
 
-std::optional<std::string> event_delimiter(const component& sink, std::string_view topic) {
-    for (const auto& step : sink.smt) {
-        if (excludes_topic(step, topic)) continue;
+std::vector<event_copy> unhidden_copies(const component& sink, std::string_view topic) {
+    const auto opens_event = [&](const data::transform_step& step) {
         const auto type = short_type(step.type);
-        if (may_unwrap(step) || type == "ExtractField$Value") return std::nullopt;
-        if (type != "Flatten$Value") continue;
-        const auto delimiter = kafka::value_of(step.options, "delimiter");
-        return delimiter.empty() ? "." : std::string(delimiter);
+        return !excludes_topic(step, topic) &&
+               (may_unwrap(step) || type == "ExtractField$Value" || type == "Flatten$Value");
+    };
+    const auto step = std::ranges::find_if(sink.smt, opens_event);
+    if (step == sink.smt.end()) return {};
+    const auto hidden = hidden_inputs(sink, topic);
+    const auto is_hidden = [&](std::string_view name) {
+        return std::ranges::count(hidden, name) > 0;
+    };
+    std::vector<event_copy> out;
+    for (const auto* side : {"after", "before"}) {
+        if (is_hidden(side)) continue;
+        for (const auto& column : hidden) {
+            auto name = name_of_copy(*step, {side, column, {}});
+            if (!name.empty() && !is_hidden(name)) out.push_back({side, column, std::move(name)});
+        }
     }
-    return std::nullopt;
+    return out;
 }
 
 bool names_table_by_topic(const component& sink, bool is_event) {

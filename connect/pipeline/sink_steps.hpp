@@ -38,8 +38,13 @@ std::optional<std::string> find_lost_omission(const component& sink, const topic
 // because a renamed one is then left out anyway.
 std::vector<std::string> hidden_inputs(const component& sink, std::string_view topic);
 
-// The delimiter with which the sink would flatten a change event; nothing if it would not.
-std::optional<std::string> event_delimiter(const component& sink, std::string_view topic);
+// A hidden column of a change event that the sink's Flatten or `add.fields` gives another name.
+struct event_copy {
+    std::string side;  // "before" or "after"
+    std::string column;
+    std::string name;  // which the sink does not hide
+};
+std::vector<event_copy> unhidden_copies(const component& sink, std::string_view topic);
 
 // Whether the table of a record follows from its topic after the steps, and all records of an input
 // get the same one.

@@ -72,13 +72,15 @@ std::expected<topic_ids, run_end> read_output_ids(const task_setup& setup) {
 }
 
 // The topics and the encoding of the results count as part of the SQL, so a deleted output is an
-// edit too.
+// edit too. So do the options that decide how records are read, and which results are skipped.
 std::string stamp_of(const pipeline::component& transform, const topic_ids& outputs) {
     const auto& stream = transform.stream;
     auto text = fmt::format("{} {} {}", std::to_underlying(stream.format), stream.writes_avro_keys,
                             stream.writes_avro_values);
     for (const auto& each : transform.routes)
         text += fmt::format(" \"{}\"", each.to);
+    text += fmt::format(" {} {} {}", std::to_underlying(stream.input), stream.is_tolerant,
+                        transform.record_bytes_max);
     auto out = core::stamp_of_sql(text + ";" + stream.sql);
     if (has_missing(outputs)) return out;
     const auto ids = fmt::to_string(fmt::join(std::views::values(outputs), ","));

@@ -6,7 +6,6 @@
 
 #include "base/crc32c.hpp"
 #include "connect/data/column_types.hpp"
-#include "connect/pipeline/sink_steps.hpp"
 #include "connect/worker/core/commit_mark.hpp"
 #include "connect/worker/group_offsets.hpp"
 #include "connect/worker/topic_watch.hpp"
@@ -83,18 +82,11 @@ std::string_view find_copied_field(const weir_value& row, std::span<const std::s
     return {};
 }
 
-// The same for the field that the sink's own Flatten will make.
-std::string find_flattened_field(const weir_value& event, const std::string& delimiter,
-                                 std::span<const std::string> hidden) {
-    for (const auto* side : {"after", "before"}) {
-        const auto* row = data::find_field(event, side);
-        if (row == nullptr || data::is_null(*row)) continue;
-        for (const auto& each : hidden) {
-            auto name = fmt::format("{}{}{}", side, delimiter, each);
-            if (has_value(*row, each) && std::ranges::count(hidden, name) == 0) return name;
-        }
-    }
-    return {};
+bool has_value(const weir_value& event, const pipeline::event_copy& copy) {
+    const auto* row = data::find_field(event, copy.side);
+    // The mask of a name such as `source` is meant for the event's own field.
+    return row != nullptr && !data::is_null(*row) && has_value(*row, copy.column) &&
+           data::find_field(event, copy.column) == nullptr;
 }
 
 std::unexpected<run_end> exposure(const kafka::message& at, std::string_view field) {
@@ -172,7 +164,7 @@ mask_watch::watched_topic mask_watch::watch(const std::string& name,
             .shape = ask ? ask(name) : pipeline::topic_shape::unknown,
             .writes_key = !sink.smt.empty() &&
                           pipeline::writes_input_key(sink, role && data::is_view_role(*role)),
-            .delimiter = pipeline::event_delimiter(sink, name)};
+            .copies = pipeline::unhidden_copies(sink, name)};
 }
 
 read_result mask_watch::check_row(const kafka::message& message, const record_decoder& decoder) {
@@ -188,9 +180,8 @@ read_result mask_watch::check_row(const kafka::message& message, const record_de
     const auto* after = data::find_field(value, "after");
     const bool is_event =
         source != nullptr && after != nullptr && data::find_field(value, "op") != nullptr;
-    if (is_event && topic.delimiter) {
-        const auto field = find_flattened_field(value, *topic.delimiter, topic.hidden);
-        if (!field.empty()) return exposure(message, field);
+    for (const auto& each : topic.copies) {
+        if (is_event && has_value(value, each)) return exposure(message, each.name);
     }
     const bool is_typed =
         !decoder.types_header().empty() || value.kind == WEIR_STRUCT ||

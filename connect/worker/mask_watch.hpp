@@ -3,6 +3,7 @@
 #pragma once
 
 #include "connect/kafka/consumer.hpp"
+#include "connect/pipeline/sink_steps.hpp"
 #include "connect/worker/core/field_history.hpp"
 #include "connect/worker/group_reader.hpp"
 #include "connect/worker/record_decoder.hpp"
@@ -24,7 +25,7 @@ class mask_watch {
         std::vector<std::string> hidden;
         pipeline::topic_shape shape = pipeline::topic_shape::unknown;
         bool writes_key = false;
-        std::optional<std::string> delimiter = {};  // see pipeline::event_delimiter()
+        std::vector<pipeline::event_copy> copies = {};
         core::field_history fields = {};
     };
 

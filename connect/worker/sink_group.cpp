@@ -7,6 +7,7 @@
 #include "base/crc32c.hpp"
 #include "base/log.hpp"
 #include "base/time/clock.hpp"
+#include "connect/data/column_types.hpp"
 #include "connect/data/row_form.hpp"
 #include "connect/kafka/offsets.hpp"
 #include "connect/pipeline/step_facts.hpp"
@@ -39,6 +40,21 @@ bool is_record_key(const std::vector<std::string>& fields, const weir_record& re
 bool passes_delete_events(const data::transform_step& step) {
     return pipeline::may_unwrap(step) && !pipeline::leaves_out_deletes(step) &&
            !pipeline::needs_tombstones(step);
+}
+
+// Whether a capture or a view has written the record.
+bool is_of_table(const task_setup& setup, const kafka::message& message) {
+    for (const auto& each : message.headers()) {
+        if (each.key == data::types_header && each.value)
+            return data::role_in(base::as_text(*each.value)) != data::record_role::result;
+    }
+    const auto& ask = setup.options->shape_of;
+    return ask && ask(std::string(message.topic)) == pipeline::topic_shape::one_table;
+}
+
+bool keeps_history(const pipeline::component& sink) {
+    return sink.settings.text("insert.mode") == "insert" ||
+           sink.settings.text("primary.key.mode") == "kafka";
 }
 
 bool applies_deletes(const pipeline::component& sink) {
@@ -228,7 +244,7 @@ void sink_group::note_missing_tombstone(const core::partition_name& name) {
 }
 
 void sink_group::note_bad_record(const kafka::message& message) {
-    if (!follows_edits_ || !is_captured_) return;
+    if (!follows_edits_ || !is_captured_ || !is_of_table(setup_, message)) return;
     const core::partition_name name(std::string(message.topic), message.partition);
     clocks_[name].note_bad_record(decoding_checksum(*setup_.component, name.first));
     report_edits(name);
@@ -254,7 +270,7 @@ void sink_group::report_edits(const core::partition_name& name) {
             "key, so the table may lack changes that it can now write; run `weir reset {}`",
             name.first, sink.name);
     } else if (note.decoding != 0 && sink.errors.dead_letter_topic.empty() &&
-               sink.settings.text("insert.mode") != "insert") {
+               !keeps_history(sink)) {
         problem_ = fmt::format(
             "it has skipped bad records of {}, so the table may lack their changes. Remove the "
             "cause that the log names; if it lies in the records, delete the topic and run `weir "

@@ -282,6 +282,29 @@ def source_whose_idle_slot_was_replaced_reports_the_gap(sync):
 
 
 @full_scenario
+def other_input_is_refused_by_a_view_and_reported_by_stateless_sql(sync):
+    def text(**options):
+        sql = f'select id, {{}} from "{TOPIC}" {{}}'
+        statements = {"view": sql.format("max(n) as n", "group by id"), "plain": sql.format("n", "")}
+        return capture(sync) + report(sync, "view") + "".join(
+            component("transform", name, {"sql": each, "to": name, **options}, None)
+            for name, each in statements.items())
+
+    start(sync, text())
+    has_factor(sync, 1)
+    sync.records("plain", 3)
+    assert "refusal: with this `input`" in effects(sync, text(input="json"))["view"]
+    sync.reload(text(input="json"))
+    problem(sync, "view", "undo the edit")
+    problem(sync, "plain", "weir reset plain")
+    sync.source("update items set n = n * 2")
+    sync.records("plain", 6)
+    sync.reload(text())
+    has_factor(sync, 2)
+    problem(sync, "plain", "weir reset plain")
+
+
+@full_scenario
 def bytes_as_text_are_a_problem_also_after_the_undo(sync):
     sync.source("create table items(id int primary key, n int, b bytea); "
                 "insert into items values (1, 0, 'ab')")

@@ -110,6 +110,7 @@ def steps_do_not_bypass_an_excluded_field(sync):
         "renamed": ([UNWRAP], [{"type": "ReplaceField$Value", "renames": "email:mail"}], []),
         "flat": ([], [flatten], []),
         "own": ([], [], [flatten]),
+        "own_added": ([], [], [UNWRAP | {"add.fields": "after.email"}]),
         "added": ([], [UNWRAP | {"add.fields": "after.email"}], [])}
 
     def text(is_edited):

@@ -77,12 +77,14 @@ std::string member_of_record(const syntax_node& node) {
                each.arguments.size() == 2 && each.arguments[1].kind == node_kind::string;
     };
     if (!is_step(node)) return {};
-    const auto* base = &node;
-    while (is_step(*base) || base->kind == node_kind::cast)
+    const auto is_row = [](const syntax_node& step) {
+        return step.arguments[1].text == "after" || step.arguments[1].text == "before";
+    };
+    const auto* base = &node.arguments.front();
+    while ((is_step(*base) && is_row(*base)) || base->kind == node_kind::cast)
         base = &base->arguments.front();
     if (base->kind != node_kind::column || !is_whole_record(base->names.back())) return {};
-    const auto& name = node.arguments[1].text;
-    return name == "after" || name == "before" ? "*" : name;
+    return is_row(node) ? "*" : node.arguments[1].text;
 }
 
 class origin_finder {

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "base/text/lists.hpp"
+#include "base/text/numbers.hpp"
 #include "transforms/views/counted_changes.hpp"
 #include "transforms/views/missed_deletes.hpp"
 #include "transforms/views/moved_times.hpp"
@@ -40,8 +42,10 @@ result<void> view_builder::forget_recreated(std::size_t input) {
             -1,
             fmt::format(
                 "the topic \"{}\" was deleted and created again; set on_gap = "
-                "\"accept\" to continue with the records that it has now, or run {} to start anew",
-                state_.topics[input], definition_.reset_command()));
+                "\"accept\" to continue with the records that it has now, or run {} to start "
+                "anew{}",
+                state_.topics[input], definition_.reset_command(),
+                of.is_stream ? "" : ". Both build the result again, also that of earlier events"));
     state_.progress.forget(input);
     state_.is_described = false;
     of.has_former_events = of.is_stream && of.has_rows;
@@ -165,6 +169,27 @@ std::string view_builder::options_text() const {
     return fmt::format("{:d} {:d} {:d} {:d} {} {}", of.emits_once, of.writes_avro_keys,
                        of.writes_avro_values, of.missing_is_null, std::to_underlying(of.input),
                        of.to);
+}
+
+// The state would take whole events for rows, and undoing the edit would not bring the rows back.
+result<void> view_builder::check_input_option() const {
+    const auto reads_events = [](data::stream_input input) {
+        return input != data::stream_input::json && input != data::stream_input::text;
+    };
+    constexpr std::size_t input_word = 4;  // of options_text()
+    const auto words = base::split(state_.ledger.options, ' ');
+    if (reads_events(definition_.options.definition.input) || words.size() <= input_word) return {};
+    const auto former = base::parse_number<std::uint8_t>(words[input_word]).value_or(0);
+    if (!reads_events(data::stream_input{former})) return {};
+    for (std::size_t index = 0; index < state_.inputs.size(); ++index) {
+        const auto& each = state_.inputs[index];
+        if (!each.has_rows || !each.tracker.is_captured || each.is_unwrapped) continue;
+        return refuse(-1,
+                      fmt::format("with this `input`, the change events of \"{}\" do not fit the "
+                                  "rows that are stored; undo the edit, or run {} to start anew",
+                                  state_.topics[index], definition_.reset_command()));
+    }
+    return {};
 }
 
 rebuild_cause view_builder::cause_at_start() const {
@@ -358,6 +383,7 @@ result<loss_list> view_builder::judge() {
 }
 
 result<void> view_builder::replan(std::optional<std::size_t> changed_input) {
+    if (auto checked = check_input_option(); !checked) return checked;
     auto made = choose_plan(definition_, state_, plan_.get());
     const bool is_same_sql = made && state_.built_statements == definition_.statements_text;
     const bool fits = is_same_sql && state_.built_layout == layout_of(state_, **made);

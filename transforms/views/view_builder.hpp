@@ -52,6 +52,7 @@ class view_builder {
   private:
     result<void> forget_recreated(std::size_t input);
     std::string options_text() const;
+    result<void> check_input_option() const;
     rebuild_cause cause_at_start() const;
     bool has_stored_events() const;
     bool keep_state(const plan& next, std::size_t changed_input);

@@ -47,7 +47,6 @@ class key_steps {
         const auto list =
             base::json::value::parse(settings.key_steps).value_or(base::json::value());
         for (const auto& each : list.items()) {
-            fills_nulls_ |= each["defaults"].is_true();
             auto& added = steps_.emplace_back();
             added.key = each["key"].string();
             added.field = each["field"].string();
@@ -57,6 +56,7 @@ class key_steps {
             if (each["rewrites"].is_true()) added.skipped |= operation_bit('w');
             if (each["needs_tombstones"].is_true() && !settings.events.tombstones)
                 added.skipped |= operation_bit('d');
+            added.fills_nulls = each["defaults"].is_true();
             added.routes = each["routes"].is_true();
             added.negates = each["negate"].is_true();
             added.pattern = each["topics"].string();
@@ -71,6 +71,7 @@ class key_steps {
         std::vector<std::string> omissions;  // a text for each step that leaves out data
         std::vector<std::string> masks;      // the same, without steps whose predicate is negated
         std::uint32_t skipped = 0;           // see operation_bit()
+        bool fills_nulls = false;
     };
     effects of_topic(std::string_view topic) const {
         effects out;
@@ -84,12 +85,12 @@ class key_steps {
             if (!each.omits.empty()) out.omissions.push_back(each.omits + test);
             if (!each.omits.empty() && !each.negates) out.masks.push_back(each.omits);
             out.skipped |= each.skipped;
+            out.fills_nulls |= each.fills_nulls;
             is_routed |= each.routes;
         }
         return out;
     }
 
-    bool fills_nulls() const { return fills_nulls_; }
     bool always_skips(char operation) const {
         return std::ranges::any_of(steps_, [&](const step& each) {
             return !each.topics && (each.skipped & operation_bit(operation)) != 0;
@@ -106,9 +107,9 @@ class key_steps {
         bool negates = false;
         bool routes = false;
         std::uint32_t skipped = 0;  // see operation_bit()
+        bool fills_nulls = false;
     };
     std::vector<step> steps_;
-    bool fills_nulls_ = false;
 };
 
 // One of the forms whose values are the same in plain JSON.
@@ -294,15 +295,15 @@ record_forms forms_of(const source_settings& settings, const opened_stream& open
     for (const auto* table : captured_tables(opened.captured.tables, opened.captured.via_root)) {
         const auto& of = table->of;
         auto& into = out[table->name()] = common;
+        const auto steps = all_steps.of_topic(topic_of(of, events));
         for (const auto& each : of.columns) {
             const bool is_excluded = !events.columns.captures(of, each);
             const auto* change = is_excluded ? nullptr : events.columns.change_of(of, each);
             if (is_excluded || change != nullptr)
                 into.hidden.push_back(hidden_by_rule(each, change));
-            if (!into.is_exact && !is_excluded)
-                add_alterations(each, events, types, all_steps.fills_nulls(), into.hidden);
+            if (!into.is_exact)
+                add_alterations(each, events, types, steps.fills_nulls, into.hidden);
         }
-        const auto steps = all_steps.of_topic(topic_of(of, events));
         for (const auto& each : steps.omissions)
             into.hidden.push_back(hidden_by_step(each));
         into.skipped |= steps.skipped;

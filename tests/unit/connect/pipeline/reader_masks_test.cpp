@@ -120,6 +120,16 @@ TEST(check_reader_masks, refuses_only_a_new_alias_of_a_hidden_column) {
     }
 }
 
+TEST(check_reader_masks, refuses_an_edit_that_reads_whole_records_as_text) {
+    component sql = {.kind = component_kind::transform, .routes = {{.from = "in", .to = "a"}}};
+    sql.stream.sql = "SELECT * FROM t";
+    const former_output former = {.aliases = list_aliases(sql)};
+    const auto sink = masking("a", "a");
+    sql.stream.input = data::stream_input::text;
+    EXPECT_THAT(check_reader_masks({&sql, &sink}, sql, former), HasSubstr("as \"message\""));
+    EXPECT_TRUE(find_exposed_columns({&sql, &sink}).empty());
+}
+
 TEST(hidden_inputs, follow_predicates_renames_and_lists_of_kept_fields) {
     auto sink = masking("users");
     EXPECT_THAT(hidden_inputs(sink, "orders"), ElementsAre());

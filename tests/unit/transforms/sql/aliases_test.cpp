@@ -37,6 +37,7 @@ TEST(aliases_of, follow_inner_selects_to_the_outputs) {
 TEST(aliases_of, follow_the_whole_record_and_its_members) {
     EXPECT_EQ(aliases("SELECT _value AS x, _before AS y FROM t"), "*>x *>y ");
     EXPECT_EQ(aliases("SELECT _value::jsonb -> 'after' ->> 'a' AS x FROM t"), "a>x ");
+    EXPECT_EQ(aliases("SELECT _value::jsonb -> 'source' ->> 'a' AS x FROM t"), "");
     EXPECT_EQ(aliases("SELECT _value::jsonb -> 'after' AS x, doc ->> 'a' AS y FROM t"), "*>x ");
 }
 
