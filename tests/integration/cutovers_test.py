@@ -285,7 +285,8 @@ def source_whose_idle_slot_was_replaced_reports_the_gap(sync):
 def other_input_is_refused_by_a_view_and_reported_by_stateless_sql(sync):
     def text(**options):
         sql = f'select id, {{}} from "{TOPIC}" {{}}'
-        statements = {"view": sql.format("max(n) as n", "group by id"), "plain": sql.format("n", "")}
+        statements = {"view": sql.format("max(n) as n", "group by id"),
+                      "plain": sql.format("n", "")}
         return capture(sync) + report(sync, "view") + "".join(
             component("transform", name, {"sql": each, "to": name, **options}, None)
             for name, each in statements.items())
