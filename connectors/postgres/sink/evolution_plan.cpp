@@ -173,8 +173,9 @@ class evolution_planner {
                 out_.warnings.push_back(text + "this load leaves them out");
                 return true;
             }
-            out_.obstacle = text + "copy them if you need them, then run: DELETE FROM " +
-                            in_.name.quoted() + "; If this message returns, reset the sink";
+            out_.obstacle = text +
+                            "copy them if you need them, then reset the sink or run: DELETE FROM " +
+                            in_.name.quoted() + ";";
             return false;
         }
         out_.warnings.push_back(text + "they stay, with null in the added columns");
