@@ -152,8 +152,8 @@ bool mentions(std::string_view sql, std::string_view name) {
     return false;
 }
 
-// With input = "text", the column `message` has the whole record. So has a line of a log, whose
-// sink's masks are not meant for it, so only an edit counts.
+// With input = "text", the column `message` has the whole record. That is normal for a log, so only
+// an edit that adds this column is refused.
 bool returns_text(const component& writer) {
     return writer.stream.input == data::stream_input::text &&
            (selects_all(writer) || mentions(writer.stream.sql, "message"));

@@ -1,5 +1,5 @@
-// delete_pairs: a captured delete is an event followed by a tombstone. This finds the deletes of
-// which a sink's steps let neither through, because the other half is missing. Pure.
+// delete_pairs: finds the deletes that a sink misses. A source writes a delete as an event and a
+// tombstone. The sink misses it if a step drops one of the two and the topic lacks the other. Pure.
 #pragma once
 
 #include <map>

@@ -244,7 +244,7 @@ class source_forecast {
                 "to keep a sink's rows, first set truncate.enabled = false there, or behind "
                 "SQL delete.enabled = false");
         }
-        if (settings_.events.format != event_format::flat) return;  // the host names the step
+        if (settings_.events.format != event_format::flat) return;  // the host warns of unwrapping
         change_.report(
             WEIR_EFFECT_LEFTOVER,
             "format = \"flat\" has no truncate events, so rows that were deleted without "
