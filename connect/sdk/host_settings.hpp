@@ -14,6 +14,7 @@ inline constexpr const char* starts_at_end_setting = "weir.starts_at_end";
 
 // A position that the host takes from its batch, and does not store. In the offset, `ids` has a
 // number of 32 bits for each of the batch's `topics`, which identifies the table and its database.
+// `untruncated` lists those of them that are loaded without the truncate of the exact format.
 // `partial` lists the loading topics that may get only some of their rows, and `unfinished` those
 // whose latest load was stopped or paused. Both hold until the next such position.
 // `truncated` has an object for each truncate event of the batch: its `topic`; `run`, which is

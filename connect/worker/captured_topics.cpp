@@ -283,7 +283,7 @@ void captured_topics::add_routed(std::span<const weir_text> topics, core::topic_
 }
 
 captured_topics::suspects captured_topics::follow(const weir_batch& batch,
-                                                  const base::json::value& ids) {
+                                                  const base::json::value& details) {
     using enum core::table_topics::arrival;
     const auto& source = *setup_.component;
     const bool is_watched = keeps_tables(source);
@@ -293,6 +293,10 @@ captured_topics::suspects captured_topics::follow(const weir_batch& batch,
     std::set<std::string_view> loading;
     for (const auto each : std::span(batch.loading, batch.loading_count))
         loading.insert(data::view(each));
+    std::set<std::string_view> untruncated;
+    for (const auto& each : details["untruncated"].items())
+        untruncated.insert(each.string());
+    const auto& ids = details["ids"];
     suspects out;
     for (const auto each : std::span(batch.topics, batch.topic_count)) {
         core::table_topics::route table{.name = std::string(data::view(each)),
@@ -301,7 +305,8 @@ captured_topics::suspects captured_topics::follow(const weir_batch& batch,
         table.table = static_cast<std::uint32_t>(ids[table.name].integer().value_or(0));
         const auto arrival = ledger_.follow(table, is_watched);
         const bool is_loading = loading.contains(table.name);
-        if (!is_watched || adopts_topics_ || (is_loading && load_truncates)) continue;
+        const bool is_replaced = is_loading && load_truncates && !untruncated.contains(table.name);
+        if (!is_watched || adopts_topics_ || is_replaced) continue;
         if (arrival == returned || (is_reset && is_loading)) {
             core::add_topic(out.interrupted, table.topic);
         } else if (arrival == added && is_loading) {
@@ -352,7 +357,7 @@ write_result captured_topics::take(const weir_batch& batch) {
     if ((batch.flags & WEIR_BATCH_CUTS) == 0) return {};
     if (pipeline::unwraps_rows(*setup_.component)) list_unwrapped_changes(batch);
     const auto details = table_details_in(batch);
-    const auto arrived = batch.topic_count > 0 ? follow(batch, details["ids"]) : suspects();
+    const auto arrived = batch.topic_count > 0 ? follow(batch, details) : suspects();
     const std::span loading(batch.loading, batch.loading_count);
     const auto is_same = [](weir_text now, const auto& before) {
         return data::view(now) == before;

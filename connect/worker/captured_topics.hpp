@@ -48,7 +48,7 @@ class captured_topics {
         std::vector<core::table_topics::route> unknown;  // another one may have
     };
 
-    suspects follow(const weir_batch& batch, const base::json::value& ids);
+    suspects follow(const weir_batch& batch, const base::json::value& details);
     void list_unwrapped_changes(const weir_batch& batch);
     void check_ids();
     void find_stale_reader(const std::vector<std::string>& written);

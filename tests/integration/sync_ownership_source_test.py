@@ -288,7 +288,7 @@ def reset_without_truncate_events_leaves_a_problem(sync):
     assert not sync.weir.trace("shop")
 
 
-def table_returns(sync, source, is_reset_meanwhile=False):
+def table_returns(sync, source, is_reset_meanwhile=False, then=None):
     sync.source("create table other(id int primary key)")
     start_items(sync, source=source)
     sync.reload(sync.components(source={**source, "tables": ["public.other"]}))
@@ -298,7 +298,7 @@ def table_returns(sync, source, is_reset_meanwhile=False):
     if is_reset_meanwhile:
         reset(sync, "shop")
         sync.apply("other", "insert into other values (2)")
-    sync.reload(sync.components(source=source))
+    sync.reload(sync.components(source=then or source))
     problem(sync, "shop", f"{TOPIC} had records before.*weir reset shop")
     reset(sync, "shop")
     recovers(sync, "shop")
@@ -312,6 +312,31 @@ def returning_table_is_a_problem_until_a_reset(sync):
 @full_scenario
 def returning_table_is_a_problem_with_a_router_and_after_a_reset(sync):
     table_returns(sync, {**PLAIN, **ROUTER}, is_reset_meanwhile=True)
+
+
+@full_scenario
+def table_that_returns_in_the_exact_format_is_a_problem(sync):
+    table_returns(sync, PLAIN, then={"format": "exact"})
+
+
+@full_scenario
+def table_that_moves_to_another_exact_source_is_a_problem(sync):
+    def text(first, second):
+        return "".join(component("source", name, {
+            "dsn": sync.source.dsn, "slot.name": f"{sync.name}_{name}", "topic.prefix": "shop",
+            "format": "exact", "tables": tables}) for name, tables in (("a", first), ("b", second))
+        ) + sync.sink("copy", {})
+    sync.source(ITEMS + "create table x(id int primary key); create table y(id int primary key)")
+    sync.weir.write(text(["public.x", "public.items"], ["public.y"]))
+    sync.weir.start()
+    sync.equal("items", "x", "y")
+    sync.reload(text(["public.x"], ["public.y"]))
+    sync.apply("x y", "insert into x values (1); insert into y values (1)")
+    sync.source("delete from items where id = 1")
+    sync.reload(text(["public.x"], ["public.y", "public.items"]))
+    problem(sync, "b", f"{TOPIC} had records before.*weir reset b")
+    reset(sync, "b")
+    recovers(sync, "b")
 
 
 @full_scenario

@@ -108,6 +108,7 @@ class postgres_source : public sdk::source {
     std::string flaw_problem() const;
     // In source_loading.cpp.
     void create_events();
+    bool lacks_definition(const std::string& table) const;
     void suspect(const relation& table);
     bool update_loading();
     void give_loading(sdk::source_batch& into);
@@ -218,6 +219,7 @@ class postgres_source : public sdk::source {
     std::map<oid, lsn> named_at_;     // the survey that found a table under its name
     std::set<std::string> known_topics_;
     std::map<std::string, std::uint32_t> due_topics_;  // for the host to create, with table ids
+    std::vector<std::string> untruncated_;             // those of them that get no truncate event
     std::vector<std::string> given_topics_;
 
     // Of the batch that was given last.

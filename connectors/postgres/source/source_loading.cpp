@@ -77,6 +77,11 @@ void postgres_source::suspect(const relation& table) {
     loading_is_stale_ = true;
 }
 
+bool postgres_source::lacks_definition(const std::string& table) const {
+    if (settings_.events.format != event_format::exact) return false;
+    return exact_ ? !exact_->has_defined(table) : !stored_.layouts.contains(table);
+}
+
 // Returns whether the list has changed. While the source is closed, the last list holds.
 bool postgres_source::update_loading() {
     if (phase_ == phase::closed) return false;
@@ -115,7 +120,9 @@ bool postgres_source::update_loading() {
         if (is_whole || filtered.contains(each->name())) read_topics.insert(topic);
         if (!is_whole) incomplete_topics.insert(topic);
         if (unfinished.contains(each->name())) unfinished_topics.insert(topic);
-        if (known_topics_.insert(topic).second) due_topics_[topic] = table_identity(opened_, *each);
+        if (!known_topics_.insert(topic).second) continue;
+        due_topics_[topic] = table_identity(opened_, *each);
+        if (!loads_all && lacks_definition(each->name())) untruncated_.push_back(topic);
     }
     loading.merge(read_topics);
     load_details details = {.unfinished = {unfinished_topics.begin(), unfinished_topics.end()}};
@@ -136,7 +143,9 @@ void postgres_source::give_loading(sdk::source_batch& into) {
                                    : std::vector<base::json::value>();
     if (!std::exchange(are_details_due_, false) && !gives_topics && truncated.empty()) return;
     auto ids = base::json::value::object();
+    std::vector<std::string> untruncated;
     if (gives_topics) {
+        untruncated.swap(untruncated_);
         given_topics_.clear();
         for (const auto& [topic, id] : std::exchange(due_topics_, {})) {
             given_topics_.push_back(topic);
@@ -146,6 +155,7 @@ void postgres_source::give_loading(sdk::source_batch& into) {
     }
     offsets_.details = base::json::value::object(
                            {{"ids", std::move(ids)},
+                            {"untruncated", base::json::value::array_of(untruncated)},
                             {"partial", base::json::value::array_of(load_details_.partial)},
                             {"unfinished", base::json::value::array_of(load_details_.unfinished)},
                             {"truncated", base::json::value::array_of(truncated)}})

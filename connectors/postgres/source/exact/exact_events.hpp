@@ -49,6 +49,8 @@ class exact_events {
 
     // The tables were surveyed. Their definitions are written when the stream gets there.
     void surveyed();
+    // Whether the table has had a definition. Only then does a truncate precede its back-fill.
+    bool has_defined(const std::string& name) const;
     // Tables that need a back-fill from their first row.
     std::set<std::string> owed() const;
     // A back-fill begins that was planned with owed().

@@ -266,6 +266,11 @@ void exact_events::owe(const relation& table, std::string_view reason) {
     with_.on_owed(table);
 }
 
+bool exact_events::has_defined(const std::string& name) const {
+    const auto found = tables_.find(name);
+    return found != tables_.end() && found->second.layout.id != 0;
+}
+
 std::set<std::string> exact_events::owed() const {
     std::set<std::string> out;
     for (const auto& [name, state] : tables_) {
