@@ -238,8 +238,8 @@ void forecast_reader(const component_edit& edit, component_plan& into) {
     }
     const auto unread = now.from_beginning ? size->unread : 0;
     const bool has_other_group = before != nullptr && before->group != now.group && !edit.is_reset;
-    // Such a connector may keep its offsets in the destination, whatever the group is.
-    const bool decides_itself = has_other_group && has_plan_hook(*edit.now);
+    // A Postgres sink keeps its offsets in the destination, whatever the group is.
+    const bool decides_itself = has_other_group && now.type == "postgres";
     if (has_other_group && !decides_itself && size->has_offsets) {
         into.add({effect_kind::load,
                   fmt::format("it continues at the offsets that the group {} already has, so it "
@@ -282,6 +282,13 @@ void forecast_view(const component_edit& edit, component_plan& into) {
         into.records = change.records;
         if (!change.reason.empty())
             into.add({effect_kind::load, "it computes the result again, because " + change.reason});
+        if (change.keeps_closed_windows)
+            into.add({effect_kind::leftover,
+                      "windows that have closed are not computed again, so they keep the results "
+                      "of former SQL, and an output that was not written then lacks them",
+                      "to compute them from the events that the input still has, afterwards " +
+                          reset_command(to.component()) +
+                          "; if its results are a stream, set another `to` first"});
     } else if (!edit.before) {
         into.add({effect_kind::leftover,
                   "it continues with the state that is stored under its name",

@@ -118,6 +118,7 @@ struct change_forecast {
     std::string reason = {};   // of a rebuild
     std::int64_t records = 0;  // offsets and stored rows to read; transaction markers count too
     std::vector<change_loss> losses = {};
+    bool keeps_closed_windows = false;  // the rebuild does not compute them again
 };
 
 // A row that cannot be computed.
@@ -134,6 +135,8 @@ class result_listener {
     // Only within publish(). A timestamp below 0 means the time of writing. False: the record was
     // rejected as a bad record, so its row is left out.
     virtual bool on_result(const topic_record& result) = 0;
+    // Only within publish(). The size above which on_result() rejects a record of the topic.
+    virtual std::int64_t result_bytes_max(std::string_view /*topic*/) { return INT64_MAX; }
     // Only within publish(), and only if errors are tolerated: once when the error appears.
     virtual void on_row_error(const row_error& error) = 0;
     // Only within take(). `grace_us` would have kept the record in time.

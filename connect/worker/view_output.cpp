@@ -202,6 +202,14 @@ bool view_output::on_result(const data::topic_record& result) {
     return is_added;
 }
 
+std::int64_t view_output::result_bytes_max(std::string_view topic) {
+    const auto* found = find(topic);
+    // Asking for its limits would create the topic without the settings of a result.
+    if (found == nullptr || !found->is_created) return 0;
+    const auto& limits = writer_.limits_of({.topic = found->name, .key = base::bytes_view()});
+    return static_cast<std::int64_t>(std::min<std::size_t>(limits.bytes_max, INT64_MAX));
+}
+
 bool view_output::add_state(std::string_view key, std::optional<std::string_view> value) {
     if (outcome_)
         records_.add_state(

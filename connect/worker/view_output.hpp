@@ -40,6 +40,7 @@ class view_output final : public data::result_listener {
     topic_writer& writer() { return writer_; }
 
     bool on_result(const data::topic_record& result) override;
+    std::int64_t result_bytes_max(std::string_view topic) override;
     void on_row_error(const data::row_error& error) override;
     void on_late(const data::topic_record& record, std::int64_t grace_us) override;
     void on_rebuild(std::string_view reason) override;

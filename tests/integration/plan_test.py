@@ -438,6 +438,22 @@ def a_shared_slot_is_neither_reset_nor_dropped(site):
 
 
 @full_scenario
+def plans_name_what_other_topics_groups_and_masks_do(site):
+    start_log_copy(site)
+    found = plan(site, log_copy().replace('"topic" = "raw"', '"topic" = "row"'), 3)
+    assert "do not get the records that it has written to raw" in effects(found, "tail", "loss")
+    for options, text in (({"start": "end"}, "skipped records stay unread"),
+                          ({"smt": [{"type": "MaskField$Value", "fields": "m"}]}, "hides m")):
+        site.weir.write(log_copy(**options))
+        site.weir.reload()
+        assert text in effects(plan(site, log_copy(), 3), "archive", "leftover")
+    assert actions(plan(site, log_copy(group="other"), 3))["archive"] == "reloaded"
+    site.weir.reload()
+    archives(site, 1, 2, 1, 2)
+    assert "so it writes again" in effects(plan(site, log_copy(), 3), "archive", "load")
+
+
+@full_scenario
 def a_plan_uses_the_variables_and_files_of_the_node(site):
     site.weir.environment["DRAINED"] = "raw"
     write_text(site.weir.path("group"), "drains")

@@ -14,8 +14,7 @@ LOW = "select id, n from items where n <= 5"
 HIGH = "select id, n from items where n >= 3"
 
 
-def start(views, sql=LOW, **options):
-    views.source(ITEMS)
+def add_tolerating_repeats(views, sql, **options):
     view = views.add("some", "id", sql, **options)
 
     def take(record):
@@ -27,6 +26,12 @@ def start(views, sql=LOW, **options):
             del view.rows[record.key()]
 
     view.take = take
+    return view
+
+
+def start(views, sql=LOW, **options):
+    views.source(ITEMS)
+    view = add_tolerating_repeats(views, sql, **options)
     views.run()
     views.agree()
     return view
@@ -302,6 +307,34 @@ def reset_plans_the_loss_to_retention(views):
     views.expire("items")
     done = weir("reset", "some", "--file", views.weir.file)
     assert "lost: retention has removed the first records of items" in done.stdout, done
+
+
+def raise_limit_after_a_large_row(views, sql):
+    views.source(ITEMS)
+    views.run()
+    views.create("some", cleanup_policy="compact")
+    view = add_tolerating_repeats(views, sql, tolerance="all", record_bytes_max=10_000)
+    views.run()
+    views.agree()
+    views.source("insert into items values (10, 1, repeat('x', 15000)), (11, 1, 'x')")
+    views.agree(where="id <> 10")
+    view.options["record_bytes_max"] = 20_000
+    views.run()
+    return view
+
+
+@full_scenario
+def view_writes_a_skipped_row_when_the_limit_is_raised(views):
+    raise_limit_after_a_large_row(views, "select id, max(secret) as s from items group by id")
+    views.agree()
+
+
+@full_scenario
+def skipped_row_is_a_problem_when_the_limit_is_raised(views):
+    view = raise_limit_after_a_large_row(views, "select id, secret from items")
+    views.blocked(view, "lacks 1 rows.*; run `weir reset some`")
+    reset(views, "some")
+    is_right(views, view)
 
 
 @full_scenario

@@ -25,6 +25,9 @@ class foreign_rows final : public data::result_listener {
     std::string problem() const;
 
     bool on_result(const data::topic_record& result) override;
+    std::int64_t result_bytes_max(std::string_view topic) override {
+        return next_.result_bytes_max(topic);
+    }
     void on_row_error(const data::row_error& error) override { next_.on_row_error(error); }
     void on_late(const data::topic_record& record, std::int64_t grace_us) override {
         next_.on_late(record, grace_us);

@@ -322,6 +322,10 @@ std::expected<bool, data::stream_error> view_run::publish_results(std::int64_t n
     if (blocked_) return false;
     errors.report(listener_);
     auto& to = avro_ ? static_cast<data::result_listener&>(*avro_) : foreign;
+    if (!has_published_) {
+        for (const auto& each : builder.current()->results)
+            state.results.table(each.topic).retry_rejected(to, options_.is_tolerant);
+    }
     if (const auto written = state.results.publish(to); !written) return fatal(written.error());
     if (avro_ && !avro_->outcome()) return std::unexpected(avro_->outcome().error());
     foreign.finish_step();
@@ -408,6 +412,8 @@ std::string view_run::problem() const {
         if (awaited_input() == nullptr) return fatal(builder.misfit());
         return out;
     }
+    out.keeps_closed_windows = out.does == rebuilds && state.context.closed_us != data::no_time &&
+                               !windows_of(*builder.current()).is_empty();
     auto allowed = builder.check_gaps(true);
     if (allowed && builder.flow() == nullptr) allowed = builder.rebuild();
     const auto of_outputs = allowed ? foreign.judge() : std::unexpected(allowed.error());

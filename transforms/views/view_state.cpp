@@ -298,8 +298,8 @@ std::string view_state::reload_advice(std::size_t input) const {
 }
 
 std::string view_state::space_name(std::uint16_t space) const {
-    constexpr const char* fixed[] = {"offsets", "errors", "waiting events", "foreign rows",
-                                     "found rows"};
+    constexpr const char* fixed[] = {"offsets",      "errors",     "waiting events",
+                                     "foreign rows", "found rows", "rejected rows"};
     if (space < std::size(fixed)) return fixed[space];
     const auto table = std::ranges::find(inputs, space, &view_input::space);
     if (table != inputs.end()) return "table " + table->tracker.shape.topic;

@@ -17,6 +17,9 @@ class avro_listener final : public connect::data::result_listener {
     const streams::avro_output::outcome& outcome() const { return outcome_; }
 
     bool on_result(const streams::topic_record& result) override;
+    std::int64_t result_bytes_max(std::string_view topic) override {
+        return next_.result_bytes_max(topic);
+    }
     void on_row_error(const connect::data::row_error& error) override { next_.on_row_error(error); }
     void on_late(const streams::topic_record& record, std::int64_t grace_us) override {
         next_.on_late(record, grace_us);

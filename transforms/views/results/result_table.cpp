@@ -28,6 +28,12 @@ void merge_change(result_change& into, const result_change& later) {
     into.weight = weight;
 }
 
+std::string rejected_prefix(std::string_view topic) {
+    auto out = space_prefix(space::rejected_rows);
+    append_bytes(topic, out);
+    return out;
+}
+
 }  // namespace
 
 result_table::result_table(run_context& in, std::string topic, std::uint16_t space)
@@ -35,7 +41,8 @@ result_table::result_table(run_context& in, std::string topic, std::uint16_t spa
       space(space),
       in_(in),
       published_(space_prefix(space)),
-      waiting_(space_prefix(space + 1)) {}
+      waiting_(space_prefix(space + 1)),
+      rejected_(rejected_prefix(this->topic)) {}
 
 void result_table::add(std::string_view key, std::optional<std::int64_t> window_us,
                        result_change change) {
@@ -53,13 +60,17 @@ void result_table::clear() {
     changes_.clear();
 }
 
-void result_table::put(std::string_view key, const result_change& change) {
+void result_table::encode(const result_change& change) {
     bytes_.clear();
     append_bytes(change.value, bytes_);
     append_number(change.timestamp_ms, bytes_);
     append_number(change.window_end_us, bytes_);
     append_number(change.weight, bytes_);
     append_number(change.statement, bytes_);
+}
+
+void result_table::put(std::string_view key, const result_change& change) {
+    encode(change);
     in_.store.put(key, bytes_);
 }
 
@@ -84,7 +95,32 @@ bool result_table::is_closed(std::string_view key, const result_change& row,
     return key.starts_with(windowed_result) && row.window_end_us <= by_us;
 }
 
-// A row that the listener has rejected is stored without its value.
+void result_table::keep_rejected(std::string_view key, result_change row, std::int64_t bytes_max) {
+    row.weight = 0;
+    encode(row);
+    std::string entry;
+    append_number(bytes_max, entry);
+    in_.store.put(rejected_ + std::string(key), entry.append(bytes_));
+}
+
+void result_table::retry_rejected(data::result_listener& to, bool is_tolerant) {
+    if (!first_with(in_.store, rejected_)) return;
+    save();
+    range_scan rows(in_.store, {rejected_});
+    while (const auto* each = rows.next()) {
+        const auto key = each->key.substr(rejected_.size());
+        value_reader entry(each->value, in_.is_damaged);
+        const bool may_fit = to.result_bytes_max(topic) > entry.number();
+        if (is_tolerant && !may_fit) continue;
+        // A waiting change is newer than the rejected row.
+        const bool is_published = in_.store.get(key_.assign(published_).append(key)).has_value();
+        if (is_published && !in_.store.get(key_.assign(waiting_).append(key)))
+            in_.store.put(key_, entry.rest());
+        in_.store.erase(each->key);
+    }
+}
+
+// A row that the listener has rejected counts as published without a value.
 result<void> result_table::publish_key(std::string_view key, result_change change,
                                        data::result_listener& to) {
     static const auto removal = data::write_types_headers({.role = data::record_role::removal});
@@ -100,19 +136,25 @@ result<void> result_table::publish_key(std::string_view key, result_change chang
         return refuse(-1, fmt::format("two rows of \"{}\" have the key {:.300}; select a unique "
                                       "value AS _key",
                                       topic, streams::marked_key(*record.key).text));
+    const bool is_kept = has_row && !is_closed(key, change, in_.watermark_us);
+    if (stored && before.value.empty()) in_.store.erase(rejected_ + std::string(key));
+    const bool was_written = !before.value.empty();
     if (has_row && before.value != change.value) {
         const auto& statement = statements[static_cast<std::size_t>(change.statement)];
-        header.value = before.value.empty() ? statement.insert_types : statement.update_types;
+        header.value = was_written ? statement.update_types : statement.insert_types;
         auto row = record;
         row.value = change.value;
         row.timestamp_ms = change.timestamp_ms;
-        if (!to.on_result(row)) change.value = {};
+        if (!to.on_result(row)) {
+            if (is_kept) keep_rejected(key, change, to.result_bytes_max(topic));
+            change.value = {};
+        }
     }
-    if (change.value.empty() && !before.value.empty()) {
+    if (change.value.empty() && was_written) {
         header.value = removal.back();
         to.on_result(record);
     }
-    if (has_row && !is_closed(key, change, in_.watermark_us)) {
+    if (is_kept) {
         change.weight = 0;
         put(key_, change);
     } else if (stored) {
@@ -149,7 +191,10 @@ result<void> result_table::publish(data::result_listener& to) {
 void result_table::forget_closed() {
     range_scan rows(in_.store, {published_ + windowed_result});
     while (const auto* each = rows.next()) {
-        if (read(each->value).window_end_us > in_.watermark_us) return;
+        const auto row = read(each->value);
+        if (row.window_end_us > in_.watermark_us) return;
+        if (row.value.empty())
+            in_.store.erase(rejected_ + std::string(each->key.substr(published_.size())));
         in_.store.erase(each->key);
     }
 }
@@ -177,10 +222,7 @@ void result_table::retract_all(data::result_listener& progress) {
 void result_table::erase() {
     clear();
     erase_range(in_.store, {published_, waiting_});
-}
-
-void result_table::erase_windows() {
-    erase_range(in_.store, {published_ + windowed_result});
+    erase_range(in_.store, {rejected_});
 }
 
 void result_table::publish_again(const std::function<bool(std::string_view)>& is_affected,

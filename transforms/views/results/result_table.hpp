@@ -39,11 +39,13 @@ class result_table {
     // Moves the waiting changes into the store.
     void save();
     result<void> publish(data::result_listener& to);
+    // The next step writes the rejected rows again if the topic's size limit has grown, or if bad
+    // records are no longer tolerated.
+    void retry_rejected(data::result_listener& to, bool is_tolerant);
     // For a rebuild: each published row waits for its tombstone, unless it is added again.
     void retract_all(data::result_listener& progress);
     void drop_waiting();
     void erase();
-    void erase_windows();
     // The next step writes these rows again, or their tombstones. The filter gets a record's key.
     void publish_again(const std::function<bool(std::string_view)>& is_affected, bool is_absent);
     bool has_published_rows() const;
@@ -58,8 +60,10 @@ class result_table {
   private:
     std::size_t bytes() const { return index_.bytes() + changes_.size() * sizeof(result_change); }
     void clear();
+    void encode(const result_change& change);
     void put(std::string_view key, const result_change& change);
     result_change read(std::string_view bytes);
+    void keep_rejected(std::string_view key, result_change row, std::int64_t bytes_max);
     bool is_closed(std::string_view key, const result_change& row, std::int64_t by_us) const;
     result<void> publish_key(std::string_view key, result_change change, data::result_listener& to);
     void forget_closed();
@@ -67,6 +71,7 @@ class result_table {
     run_context& in_;
     const std::string published_;
     const std::string waiting_;
+    const std::string rejected_;
     key_index index_;
     std::vector<result_change> changes_;
     std::string key_;

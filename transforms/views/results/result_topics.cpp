@@ -166,8 +166,6 @@ void result_topics::retract_all(data::result_listener& progress) {
             if (!each.history.is_former) each.erase();
             return !each.history.is_former;
         }
-        // The final result of an open window will replace its row.
-        if (writer->kind == data::result_kind::stream) each.erase_windows();
         each.retract_all(progress);
         return false;
     });

@@ -14,6 +14,7 @@ inline constexpr std::uint16_t errors = 1;
 inline constexpr std::uint16_t waiting_results = 2;
 inline constexpr std::uint16_t foreign_rows = 3;
 inline constexpr std::uint16_t found_rows = 4;
+inline constexpr std::uint16_t rejected_rows = 5;
 inline constexpr std::uint16_t first_table = 0x100;
 inline constexpr std::uint16_t first_result = 0x1000;
 inline constexpr std::uint16_t first_operator = 0x2000;

@@ -159,5 +159,43 @@ TEST(failing_rows, null_groups_of_a_full_join_are_explained) {
     EXPECT_THAT(view.put("t2", "{'id':1}", ""), ElementsAre(HasSubstr("'n':1")));
 }
 
+class rejected_rows : public testing::Test {
+  protected:
+    rejected_rows() {
+        view_.value_bytes_max = 20;
+        view_.add("s", "", "{'k':1,'v':'long and first'}");
+        view_.add("s", "", "{'k':2,'v':'long and second'}");
+        EXPECT_THAT(view_.step(), ElementsAre("1 rejected", "2 rejected"));
+    }
+
+    data::stream_definition longest_{.sql = "SELECT k AS _key, max(v) AS v FROM s GROUP BY k",
+                                     .is_tolerant = true};
+    view_rig view_{longest_};
+};
+
+TEST_F(rejected_rows, are_written_once_when_the_limit_has_grown) {
+    view_.restart(longest_);
+    EXPECT_THAT(view_.step(), IsEmpty());
+    view_.value_bytes_max = 100;
+    view_.restart(longest_);
+    EXPECT_THAT(view_.step(), ElementsAre("1 {'v':'long and first'}", "2 {'v':'long and second'}"));
+    view_.value_bytes_max = 200;
+    view_.restart(longest_);
+    EXPECT_THAT(view_.step(), IsEmpty());
+}
+
+TEST_F(rejected_rows, do_not_replace_newer_ones) {
+    EXPECT_THAT(view_.put("s", "", "{'k':1,'v':'x'}"), ElementsAre("1 {'v':'x'}"));
+    view_.value_bytes_max = 100;
+    view_.restart(longest_);
+    EXPECT_THAT(view_.put("s", "", "{'k':2,'v':'y'}"), ElementsAre("2 {'v':'y'}"));
+}
+
+TEST_F(rejected_rows, are_tried_again_without_tolerance) {
+    longest_.is_tolerant = false;
+    view_.restart(longest_);
+    EXPECT_THAT(view_.step(), ElementsAre("1 rejected", "2 rejected"));
+}
+
 }  // namespace
 }  // namespace weir::transforms::views

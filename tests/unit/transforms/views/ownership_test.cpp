@@ -146,6 +146,15 @@ TEST_F(ownership, windows_return_to_a_former_output_after_retention) {
     EXPECT_THAT(problem(), IsEmpty());
 }
 
+TEST_F(ownership, an_open_window_has_no_row_after_an_edit_to_final_results) {
+    view.restart(windows_to("out"));
+    for (const auto* value : {"{'t':1}", "{'t':90}"})
+        view.put("s", "", value);
+    view.restart(windows_to("out", true));
+    EXPECT_THAT(view.step(), ElementsAre("120 -"));
+    EXPECT_THAT(view.put("s", "", "{'t':150}"), ElementsAre("120 {'n':1}"));
+}
+
 TEST_F(ownership, new_windows_are_refused_if_all_their_events_have_expired) {
     view.add("s", "", "{'t':1}");
     view.first_offset = 1;

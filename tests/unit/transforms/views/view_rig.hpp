@@ -99,6 +99,7 @@ class view_rig final : data::result_listener {
     bool has_hidden_delete = false;
     data::state_owner owner;
     std::string rebuild_reason;
+    std::int64_t value_bytes_max = INT64_MAX;  // a longer result is rejected
     int records_read = 0;
     int rebuilds = 0;
     std::function<void()> at_safe_point = [] {};
@@ -159,9 +160,12 @@ class view_rig final : data::result_listener {
         lines_.push_back(std::move(line));
     }
     bool on_result(const data::topic_record& result) override {
-        note(fmt::format("{} {}", result.key.value_or("-"), result.value.value_or("-")));
-        return true;
+        const auto value = result.value.value_or("-");
+        const bool fits = std::ssize(value) <= value_bytes_max;
+        note(fmt::format("{} {}", result.key.value_or("-"), fits ? value : "rejected"));
+        return fits;
     }
+    std::int64_t result_bytes_max(std::string_view) override { return value_bytes_max; }
     void on_row_error(const data::row_error& error) override {
         note(fmt::format("error {} {}", error.key, error.problem.reason));
     }
