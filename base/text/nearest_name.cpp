@@ -1,9 +1,23 @@
 #include "base/text/nearest_name.hpp"
 
 #include <algorithm>
+#include <string>
 #include <vector>
 
+#include "base/text/ascii.hpp"
+
 namespace weir::base {
+namespace {
+
+// Leading underscores stay, because they mark the fields that a tool adds.
+std::string without_separators(std::string_view name) {
+    const auto start = std::min(name.find_first_not_of('_'), name.size());
+    auto rest = lower(name.substr(start));
+    std::erase_if(rest, [](char each) { return each == '_' || each == '-' || each == ' '; });
+    return std::string(start, '_') + rest;
+}
+
+}  // namespace
 
 std::size_t edit_distance(std::string_view a, std::string_view b) {
     std::vector<std::size_t> row(b.size() + 1);
@@ -37,6 +51,21 @@ std::string_view nearest_of(std::span<const std::string_view> names, std::string
         nearest = each;
     }
     return nearest;
+}
+
+bool is_misspelling(std::string_view a, std::string_view b) {
+    constexpr std::size_t letters_min = 4;
+    auto shorter = without_separators(a);
+    auto longer = without_separators(b);
+    if (shorter.size() > longer.size()) shorter.swap(longer);
+    if (shorter == longer) return a != b && !shorter.empty();
+    if (shorter.size() < letters_min) return false;
+    const auto at =
+        static_cast<std::size_t>(std::ranges::mismatch(shorter, longer).in1 - shorter.begin());
+    if (at + 1 >= longer.size() || !is_letter(longer[at])) return false;
+    if (shorter.size() < longer.size()) return at > 0 && shorter == longer.erase(at, 1);
+    std::swap(longer[at], longer[at + 1]);
+    return shorter == longer;
 }
 
 }  // namespace weir::base

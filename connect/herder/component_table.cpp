@@ -277,9 +277,13 @@ void component_table::review_conflicts() {
     conflicts_ = std::move(found);
 }
 
+std::string component_table::shared_masks(const pipeline::component& of) const {
+    return core_.lock()->masks_of(of.state_name());
+}
+
 std::string component_table::check_masks(const pipeline::component_list& all,
                                          const pipeline::component& now) {
-    return edits_.check_masks(all, now);
+    return edits_.check_masks(all, now, shared_masks(now));
 }
 
 std::string component_table::check_masks(const pipeline::component& now) {
@@ -288,7 +292,7 @@ std::string component_table::check_masks(const pipeline::component& now) {
 }
 
 std::string component_table::admit_masks(const pipeline::component& now) {
-    return edits_.admit_masks([this] { return loaded(); }, now);
+    return edits_.admit_masks([this] { return loaded(); }, now, shared_masks(now));
 }
 
 std::vector<std::string> component_table::problems() const {

@@ -69,6 +69,7 @@ class component_table {
 
     void put_all(const std::vector<pipeline::component>& file,
                  configs::component_graph& into) const;
+    std::string shared_masks(const pipeline::component& of) const;
     void run();
     bool is_running(const definition_ptr& stored) const;
     void start_loads(std::unique_lock<std::mutex>& lock);

@@ -30,7 +30,7 @@ class config_topic {
 
     // These return at once.
     void set_needs_plan(bool needs_plan);
-    // For a change of the kind forget or rename. Does not wait until it is stored.
+    // For a change of the kind forget, rename or set_masks. Does not wait until it is stored.
     void commit_later(core::change change);
     void offer(std::vector<std::string> keys);
     // Whether this member has nothing to write, or does not need the topic.

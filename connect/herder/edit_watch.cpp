@@ -39,17 +39,18 @@ void edit_watch::save(const char* name, const std::optional<std::string>& text) 
 }
 
 std::string edit_watch::check_masks(const pipeline::component_list& all,
-                                    const pipeline::component& now) {
+                                    const pipeline::component& now, std::string_view shared) {
     const std::lock_guard lock(masks_mutex_);
     apply_removals();
-    return masks_.check(all, now);
+    return masks_.check(all, now, shared);
 }
 
-std::string edit_watch::admit_masks(const load_function& load, const pipeline::component& now) {
+std::string edit_watch::admit_masks(const load_function& load, const pipeline::component& now,
+                                    std::string_view shared) {
     const std::lock_guard lock(masks_mutex_);
     const auto owners = load();
     apply_removals();
-    auto why = masks_.admit(components_in(owners), now);
+    auto why = masks_.admit(components_in(owners), now, shared);
     save(masks_file, masks_.take_changed_text());
     return why;
 }

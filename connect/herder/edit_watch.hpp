@@ -29,8 +29,10 @@ class edit_watch {
     std::vector<std::string> problems() const;
 
     // See pipeline::mask_history.
-    std::string check_masks(const pipeline::component_list& all, const pipeline::component& now);
-    std::string admit_masks(const load_function& load, const pipeline::component& now);
+    std::string check_masks(const pipeline::component_list& all, const pipeline::component& now,
+                            std::string_view shared);
+    std::string admit_masks(const load_function& load, const pipeline::component& now,
+                            std::string_view shared);
 
   private:
     void apply_removals();

@@ -66,7 +66,7 @@ member::member(driver_options given, const identity& self)
         return components.graph()->users_of({.source = source, .topic = topic});
     };
     worker.shape_of = [this](const auto& topic) { return components.graph()->shape_of(topic); };
-    worker.admit_masks = [this](const auto& now) { return components.admit_masks(now); };
+    worker.admit_masks = [this](const auto& now) { return admit_masks(now); };
     worker.check_reader_masks = [this](const auto& writer, const auto& former) {
         return components.graph()->check_reader_masks(writer, former);
     };
@@ -179,6 +179,17 @@ std::expected<void, std::string> member::confirm_owner(const worker::task_claim&
         return std::unexpected(read.error().message);
     if (core.lock()->owns(claim.component, claim.task)) return {};
     return std::unexpected("the task is no longer assigned to this worker");
+}
+
+std::string member::admit_masks(const pipeline::component& now) {
+    auto why = components.admit_masks(now);
+    if (!why.empty() || core.is_alone()) return why;
+    const auto shared = core.lock()->masks_of(now.state_name());
+    auto text = pipeline::mask_history::text_to_share(now, shared);
+    if (!text.empty())
+        configs.commit_later(
+            {.kind = core::change_kind::set_masks, .name = now.name, .masks = std::move(text)});
+    return {};
 }
 
 void member::set_file(file_content file) {

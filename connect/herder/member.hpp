@@ -42,6 +42,7 @@ class member {
   private:
     member(driver_options given, const identity& self);
     std::expected<void, std::string> confirm_owner(const worker::task_claim& claim);
+    std::string admit_masks(const pipeline::component& now);
     void await_idle();
     void set_file(file_content file);
     void run();

@@ -13,6 +13,7 @@ namespace {
 using json = base::json::value;
 
 constexpr std::int64_t mask_history_version = 1;
+constexpr std::size_t entries_max = 10'000;  // above it, removed sinks are forgotten
 
 std::string history_key(const component& of) {
     return fmt::format("{}.{}", table_of(of.kind), of.state_name());
@@ -29,19 +30,30 @@ void for_lists(auto& entry, const auto& visit) {
     visit("aliases", entry.aliases);
 }
 
+void read_entry(const json& stored, auto& into) {
+    for_lists(into, [&](const char* name, std::vector<std::string>& list) {
+        if (!stored[name].is_array()) return;
+        for (const auto& each : stored[name].items())
+            list.emplace_back(each.string());
+    });
+}
+
+json write_entry(const auto& entry) {
+    auto out = json::object();
+    for_lists(entry, [&](const char* name, const std::vector<std::string>& list) {
+        if (!list.empty()) out.set(name, json::array_of(list));
+    });
+    return out;
+}
+
 }  // namespace
 
 mask_history::mask_history(std::string_view saved) {
     const auto content = json::parse(saved).value_or(json());
     if (content["version"].integer() != mask_history_version) return;
     if (!content["components"].is_object()) return;
-    for (const auto& [key, stored] : content["components"].members()) {
-        for_lists(entries_[key], [&](const char* name, std::vector<std::string>& list) {
-            if (!stored[name].is_array()) return;
-            for (const auto& each : stored[name].items())
-                list.emplace_back(each.string());
-        });
-    }
+    for (const auto& [key, stored] : content["components"].members())
+        read_entry(stored, entries_[key]);
 }
 
 mask_history::entry mask_history::entry_of(const component& of) {
@@ -51,11 +63,18 @@ mask_history::entry mask_history::entry_of(const component& of) {
     return out;
 }
 
+// A sink that returns under its name continues at its offsets, so that is an edit too.
+bool mask_history::outlives_removal(const entry_map::value_type& stored) const {
+    return stored.first.starts_with("sink.") && !stored.second.masks.fields.empty() &&
+           entries_.size() <= entries_max;
+}
+
 // A writer that is renamed without `was` is a new component, but its readers stay the same.
 const mask_history::entry* mask_history::find_former(const component_list& all,
                                                      const component& now) const {
     const auto own = entries_.find(history_key(now));
-    if (own != entries_.end() && !removed_.contains(own->first)) return &own->second;
+    if (own != entries_.end() && (!removed_.contains(own->first) || outlives_removal(*own)))
+        return &own->second;
     const auto outputs = entry_of(now).outputs;
     for (const auto& [key, other] : entries_) {
         if (std::ranges::find_first_of(other.outputs, outputs) == other.outputs.end()) continue;
@@ -65,14 +84,39 @@ const mask_history::entry* mask_history::find_former(const component_list& all,
     return nullptr;
 }
 
-std::string mask_history::check(const component_list& all, const component& now) const {
-    const auto* former = find_former(all, now);
-    if (former == nullptr || *former == entry_of(now)) return {};
-    if (auto why = check_masks(former->masks, now); !why.empty()) return why;
-    former_output output{.aliases = former->aliases};
-    for (const auto& each : former->outputs)
+std::optional<mask_history::entry> mask_history::former_of(const component_list& all,
+                                                           const component& now,
+                                                           std::string_view shared) const {
+    const auto stored = json::parse(shared).value_or(json());
+    if (stored.is_object()) {
+        entry out;
+        read_entry(stored, out);
+        return out;
+    }
+    const auto* own = find_former(all, now);
+    return own == nullptr ? std::nullopt : std::optional(*own);
+}
+
+std::string mask_history::compare(const component_list& all, const component& now,
+                                  const entry& former) {
+    if (auto why = check_masks(former.masks, now); !why.empty()) return why;
+    former_output output{.aliases = former.aliases};
+    for (const auto& each : former.outputs)
         output.topics.push_back({each, each});
     return check_reader_masks(all, now, output);
+}
+
+std::string mask_history::check(const component_list& all, const component& now,
+                                std::string_view shared) const {
+    const auto former = former_of(all, now, shared);
+    return !former || *former == entry_of(now) ? "" : compare(all, now, *former);
+}
+
+std::string mask_history::text_to_share(const component& now, std::string_view shared) {
+    const auto latest = entry_of(now);
+    if (shared.empty() && latest == entry()) return {};
+    auto text = write_entry(latest).dump();
+    return text == shared ? "" : text;
 }
 
 void mask_history::put(const component& of, entry what) {
@@ -86,9 +130,12 @@ void mask_history::note_removal(const component& former) {
     removed_.insert(history_key(former));
 }
 
-std::string mask_history::admit(const component_list& all, const component& now) {
-    auto why = check(all, now);
-    put(now, why.empty() ? entry_of(now) : *find_former(all, now));
+std::string mask_history::admit(const component_list& all, const component& now,
+                                std::string_view shared) {
+    auto latest = entry_of(now);
+    auto former = former_of(all, now, shared).value_or(latest);
+    auto why = former == latest ? "" : compare(all, now, former);
+    put(now, why.empty() ? std::move(latest) : std::move(former));
     return why;
 }
 
@@ -111,22 +158,18 @@ void mask_history::review(const component_list& all, bool is_complete) {
             (void)admit(all, *each);
         }
     }
-    has_changed_ |= std::erase_if(entries_, [&](const auto& each) {
-                        return !present.contains(each.first) && !is_awaited(each);
-                    }) > 0;
+    has_changed_ |=
+        std::erase_if(entries_, [&](const auto& each) {
+            return !present.contains(each.first) && !is_awaited(each) && !outlives_removal(each);
+        }) > 0;
     removed_.clear();
 }
 
 std::optional<std::string> mask_history::take_changed_text() {
     if (!std::exchange(has_changed_, false)) return std::nullopt;
     auto components = json::object();
-    for (const auto& [key, each] : entries_) {
-        auto stored = json::object();
-        for_lists(each, [&](const char* name, const std::vector<std::string>& list) {
-            if (!list.empty()) stored.set(name, json::array_of(list));
-        });
-        components.set(key, std::move(stored));
-    }
+    for (const auto& [key, each] : entries_)
+        components.set(key, write_entry(each));
     return json::object({{"version", mask_history_version}, {"components", components}}).dump();
 }
 

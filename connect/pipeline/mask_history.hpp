@@ -2,7 +2,8 @@
 // is compared with it, and a refused edit leaves it unchanged. Pure.
 //
 // Stored as {"version": 1, "components": {"KIND.STATE_NAME": {MEMBER: [TEXT, ...], ...}}}, with the
-// members of mask_list, `outputs` and `aliases`.
+// members of mask_list, `outputs` and `aliases`. The workers of a group also share the object of
+// each component, so that a new worker knows it too.
 #pragma once
 
 #include <map>
@@ -19,10 +20,15 @@ class mask_history {
     explicit mask_history(std::string_view saved);
 
     // Why `now` may not run among `all`; empty if it may, or if it has no former definition.
-    std::string check(const component_list& all, const component& now) const;
+    // `shared` is the group's latest text_to_share() for it, which takes precedence.
+    std::string check(const component_list& all, const component& now,
+                      std::string_view shared = {}) const;
     // Like check(). An accepted definition replaces the former one.
-    std::string admit(const component_list& all, const component& now);
-    // A later component with its name is a new one.
+    std::string admit(const component_list& all, const component& now,
+                      std::string_view shared = {});
+    // What replaces `shared` when `now` runs; empty if that stays.
+    static std::string text_to_share(const component& now, std::string_view shared);
+    // A later component with its name is a new one, unless it is a sink that hid fields.
     void note_removal(const component& former);
     // Admits all components, so that a worker also knows those that run elsewhere, and forgets the
     // removed ones. Without `is_complete`, some components may not have been loaded yet.
@@ -39,11 +45,18 @@ class mask_history {
         bool operator==(const entry&) const = default;
     };
 
+    using entry_map = std::map<std::string, entry>;
+
     static entry entry_of(const component& of);
+    bool outlives_removal(const entry_map::value_type& stored) const;
     const entry* find_former(const component_list& all, const component& now) const;
+    std::optional<entry> former_of(const component_list& all, const component& now,
+                                   std::string_view shared) const;
+    static std::string compare(const component_list& all, const component& now,
+                               const entry& former);
     void put(const component& of, entry what);
 
-    std::map<std::string, entry> entries_;
+    entry_map entries_;
     std::set<std::string> removed_;  // keys; a writer that replaces one of them needs its entry
     bool has_changed_ = false;
 };

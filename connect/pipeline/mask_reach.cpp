@@ -21,6 +21,7 @@ namespace {
 
 // Of the Postgres sink. Each item is "FIELD" or "TOPIC:FIELD".
 constexpr std::string_view exclude_option = "field.exclude.list";
+constexpr std::string_view key_prefix = "key.";
 
 // A step or an option that leaves out data only in certain topics.
 struct topic_mask {
@@ -217,13 +218,35 @@ bool is_listed(const std::vector<std::string>& list, std::string_view text) {
     return std::ranges::count(list, text) > 0;
 }
 
+// Its item in mask_list::fields.
+std::string listed_name(const hidden_field& field) {
+    return fmt::format("{}{}", field.is_of_key ? key_prefix : "", field.name);
+}
+
+// Finds a field whose mask has moved from the value to the key.
+std::string find_swapped_side(const mask_list& listed, const component& now) {
+    const auto hidden = all_hidden_fields(now);
+    for (const auto& each : hidden) {
+        if (!each.is_of_key || is_listed(listed.fields, listed_name(each))) continue;
+        if (is_listed(listed.fields, each.name) &&
+            std::ranges::count(hidden, each.name, listed_name) == 0)
+            return fmt::format(
+                "a mask now hides \"{}\" only in the key, so it would be written in the value; "
+                "use $Value, or hide it in both for one run",
+                each.name);
+    }
+    return {};
+}
+
 // Finds a field that has left the masks while a similar name has joined them.
 std::string find_typo(const mask_list& listed, const component& now) {
     std::vector<std::string_view> added;
     for (const auto& each : all_hidden_fields(now)) {
-        if (!is_listed(listed.fields, each.name)) added.push_back(each.name);
+        if (!is_listed(listed.fields, listed_name(each))) added.push_back(each.name);
     }
-    for (const auto& each : listed.fields) {
+    for (std::string_view each : listed.fields) {
+        if (each.starts_with(key_prefix) && !is_hidden(now, each))
+            each.remove_prefix(key_prefix.size());
         if (is_hidden(now, each)) continue;
         if (const auto similar = base::nearest_of(added, each); !similar.empty())
             return fmt::format(
@@ -268,7 +291,7 @@ mask_list list_masks(const component& of) {
     }
     if (out == mask_list()) return out;
     for (const auto& each : all_hidden_fields(of))
-        out.fields.emplace_back(each.name);
+        out.fields.push_back(listed_name(each));
     out.inputs = of.from;
     return out;
 }
@@ -297,6 +320,7 @@ std::string check_masks(const mask_list& listed, const component& now) {
             if (auto why = find_unmasked_twin(listed, now, each); !why.empty()) return why;
         }
     }
+    if (auto why = find_swapped_side(listed, now); !why.empty()) return why;
     return find_typo(listed, now);
 }
 

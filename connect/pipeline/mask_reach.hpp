@@ -11,7 +11,7 @@ struct mask_list {
     std::vector<std::string> reached = {};
     std::vector<std::string> missed = {};  // they miss their data already
     std::vector<std::string> unused = {};  // they name none of the inputs
-    std::vector<std::string> fields = {};  // that are hidden
+    std::vector<std::string> fields = {};  // that are hidden; "key.NAME" for one of the key
     std::vector<std::string> inputs = {};
 
     bool operator==(const mask_list&) const = default;

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/crc32c.hpp"
+#include "base/text/nearest_name.hpp"
 #include "connect/data/column_types.hpp"
 #include "connect/worker/core/commit_mark.hpp"
 #include "connect/worker/group_offsets.hpp"
@@ -14,6 +15,8 @@ namespace weir::connect::worker {
 namespace {
 
 constexpr std::string_view key_prefix = "key.";
+// Stored in place of the fields, because records without a row also advance the offsets.
+constexpr std::string_view no_row_yet = "0";
 
 void add_names(const weir_value& row, std::vector<std::string_view>& into) {
     if (row.kind == WEIR_STRUCT && row.schema != nullptr) {
@@ -96,6 +99,21 @@ std::unexpected<run_end> exposure(const kafka::message& at, std::string_view fie
                     at.topic, at.partition, at.offset, field)));
 }
 
+read_result check_spelling(const kafka::message& at, std::span<const std::string_view> names,
+                           std::span<const std::string> hidden) {
+    for (const auto& each : hidden) {
+        if (std::ranges::count(names, each) > 0) continue;
+        for (const auto name : names) {
+            if (!base::is_misspelling(each, name) || std::ranges::count(hidden, name) > 0) continue;
+            return std::unexpected(cannot_heal(fmt::format(
+                "a mask has \"{0}\", but the field in {1}-{2}@{3} is \"{4}\", which would be "
+                "written; hide \"{4}\" too, or limit the mask to other topics",
+                each, at.topic, at.partition, at.offset, name)));
+        }
+    }
+    return {};
+}
+
 }  // namespace
 
 mask_watch::mask_watch(const task_setup& setup)
@@ -103,7 +121,7 @@ mask_watch::mask_watch(const task_setup& setup)
     setup.history->topic_fields.clear();
 }
 
-read_result mask_watch::load(const kafka::message& next, core::field_history& into) const {
+read_result mask_watch::load(const kafka::message& next, watched_topic& into) const {
     const auto listing = setup_.topics->list([this] { return setup_.control->is_ending(); });
     if (!listing) return std::unexpected(asked());
     if (listing->error) return std::unexpected(may_heal(listing->error->text));
@@ -115,12 +133,16 @@ read_result mask_watch::load(const kafka::message& next, core::field_history& in
     if (!committed && committed.error().code == kafka::group_denied) return {};
     if (!committed) return std::unexpected(may_heal(offsets_problem(setup_, committed.error())));
     bool is_rewound = false;
+    into.awaits_first_row = !setup_.origin.began_earlier;
     for (const auto& each : *committed) {
-        into.merge(core::read_mark(each.metadata, each.offset).fields);
+        const auto mark = core::read_mark(each.metadata, each.offset);
+        into.fields.merge(mark.fields);
+        const bool has_delivered = each.offset > std::max<std::int64_t>(mark.delivered_from, 0);
+        into.awaits_first_row &= mark.fields.empty() ? !has_delivered : mark.fields == no_row_yet;
         is_rewound |= each.partition == next.partition && each.offset > next.offset;
     }
     // A restored target gets records from before the stored fields, which would look renamed.
-    if (is_rewound) into.clear();
+    if (is_rewound) into.fields.clear();
     return {};
 }
 
@@ -167,12 +189,22 @@ mask_watch::watched_topic mask_watch::watch(const std::string& name,
             .copies = pipeline::unhidden_copies(sink, name)};
 }
 
+// Finds a typo that no former definition shows. A mask that has been in use is left alone.
+read_result mask_watch::check_first_row(const kafka::message& message, const watched_topic& topic,
+                                        const weir_value& row) {
+    names_.clear();
+    add_names(row, names_);
+    return check_spelling(message, names_, topic.hidden);
+}
+
 read_result mask_watch::check_row(const kafka::message& message, const record_decoder& decoder) {
     using enum pipeline::topic_shape;
     auto found = topics_.find(message.topic);
     if (found == topics_.end()) {
         const std::string name(message.topic);
         found = topics_.emplace(name, watch(name, decoder)).first;
+        if (auto loaded = load(message, found->second); !loaded) return loaded;
+        if (found->second.awaits_first_row) setup_.history->topic_fields[name] = no_row_yet;
     }
     auto& [name, topic] = *found;
     const auto& value = decoder.original();
@@ -188,6 +220,12 @@ read_result mask_watch::check_row(const kafka::message& message, const record_de
         (value.kind == WEIR_MAP && value.schema != nullptr && value.schema->type == WEIR_STRUCT);
     if (!is_event && !is_typed) return {};
     const auto& row = is_event ? *after : value;
+    if (topic.awaits_first_row) {
+        const auto* before =
+            is_event && data::is_null(row) ? data::find_field(value, "before") : nullptr;
+        if (auto checked = check_first_row(message, topic, before ? *before : row); !checked)
+            return checked;
+    }
     names_.clear();
     add_names(row, names_);
     if (const auto field = find_copied_field(row, names_, topic.hidden); !field.empty())
@@ -201,14 +239,15 @@ read_result mask_watch::check_row(const kafka::message& message, const record_de
     if (topic.writes_key) add_key_names(decoder.original_key());
     const core::field_history::row next{names_, topic.shape == one_table ? 0 : table_in(*source)};
     // Another task may have seen a later row meanwhile.
-    if (topic.fields.stored().empty() ||
-        (setup_.component->tasks > 1 && topic.fields.has_other_fields(next))) {
-        if (auto loaded = load(message, topic.fields); !loaded) return loaded;
+    if (setup_.component->tasks > 1 && topic.fields.has_other_fields(next)) {
+        if (auto loaded = load(message, topic); !loaded) return loaded;
     }
     if (auto checked = check_key(message, topic, next.table); !checked) return checked;
     const auto renamed = is_rewritten_delete(row) ? topic.fields.find_rename(next, topic.hidden)
                                                   : topic.fields.add(next, topic.hidden);
     if (renamed) return std::unexpected(cannot_heal(describe(message, *renamed)));
+    if (topic.fields.stored().empty()) return {};
+    topic.awaits_first_row = false;
     if (auto& stored = setup_.history->topic_fields[name]; stored != topic.fields.stored())
         stored = topic.fields.stored();
     return {};

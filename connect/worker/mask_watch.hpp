@@ -1,5 +1,5 @@
-// mask_watch: stops a sink before it writes a field that it hid so far, because the field
-// has got another name or has become part of the key. Belongs to the thread of its run.
+// mask_watch: stops a sink before it writes a field that it should hide, because the field has
+// another name than in the mask, or has become part of the key. Belongs to the thread of its run.
 #pragma once
 
 #include "connect/kafka/consumer.hpp"
@@ -27,14 +27,17 @@ class mask_watch {
         bool writes_key = false;
         std::vector<pipeline::event_copy> copies = {};
         core::field_history fields = {};
+        bool awaits_first_row = false;  // the sink has written no row of it yet
     };
 
     read_result check_row(const kafka::message& message, const record_decoder& decoder);
     watched_topic watch(const std::string& name, const record_decoder& decoder) const;
+    read_result check_first_row(const kafka::message& message, const watched_topic& topic,
+                                const weir_value& row);
     void add_key_names(const weir_value& key);
     read_result check_key(const kafka::message& message, const watched_topic& topic,
                           std::uint32_t table) const;
-    read_result load(const kafka::message& next, core::field_history& into) const;
+    read_result load(const kafka::message& next, watched_topic& into) const;
 
     const task_setup& setup_;
     bool has_masks_;

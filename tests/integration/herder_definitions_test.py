@@ -104,6 +104,24 @@ def an_edit_in_a_referenced_file_counts():
         assert group.owners("v", [other]) == [other]
 
 
+def a_new_worker_refuses_a_mistyped_mask():
+    def archive_hiding(field):
+        return ('[sink.out]\ntype = "file"\nfrom = ["users"]\npath = "{directory}/out"\n'
+                f'smt = [{{type = "MaskField$Value", fields = "{field}", replacement = "x"}}]\n')
+
+    with Workers(archive_hiding("email"), 1, "weir") as group:
+        worker, = group
+        produce(group.address, {"users": ['{"email":"secret"}']})
+        await_lines(worker.files + "/out", ['{"email":"x"}'])
+        group.stop()
+        shutil.rmtree(worker.path("data"))
+        produce(group.address, {"users": ['{"email":"secret"}']})
+        worker.write(archive_hiding("emial"))
+        worker.start().rest.await_trace("out", '"emial" in place of "email"')
+        worker.reload_with(archive_hiding("email"))
+        await_lines(worker.files + "/out", ['{"email":"x"}'] * 2)
+
+
 def a_former_name_cannot_change_the_state():
     with Workers(clock("ticks"), 2, "weir", session_ms=60_000) as group:
         group.await_joined()
@@ -336,6 +354,6 @@ run_scenarios([newest_definition_runs, groups_share_no_offsets,
                a_replaced_worker_takes_its_components_along, an_owner_is_respected_until_it_leaves,
                a_skipped_record_is_not_delivered, an_edit_in_a_referenced_file_counts,
                a_former_name_cannot_change_the_state, another_database_is_an_edit,
-               another_address_is_an_edit,
+               another_address_is_an_edit, a_new_worker_refuses_a_mistyped_mask,
                a_connector_outdates_the_files_that_had_its_name,
                a_plan_includes_the_stored_connectors, a_lone_worker_keeps_what_it_takes_over])

@@ -4,7 +4,7 @@ import pathlib
 
 from node import wait_for
 from postgres_capture import component
-from sync_edits import PLAIN, effects, problem, reset
+from sync_edits import PLAIN, effects, problem, refused_reset, reset
 from sync_pair import EVOLVING, SECONDS, full_scenario, main
 
 USERS = """create table users(id int primary key, name text, email text);
@@ -208,6 +208,57 @@ def typo_in_a_column_rule_is_refused(sync):
     assert "clear values" not in effects(sync, text("email"))["shop"]
     sync.reload(text("email"))
     sync.expect("select email from users", *["****"] * 4)
+
+
+@full_scenario
+def typo_stops_a_sink_that_has_no_former_definition(sync):
+    sync.source(USERS)
+    sync.weir.write(capture(sync) + sinks(sync, TOPIC, mask("Email")))
+    sync.weir.start()
+    for name in ("copy", "lines"):
+        problem(sync, name, 'a mask has "Email", but the field in .* is "email"')
+    sync.crash_weir()
+    for name in ("copy", "lines"):
+        problem(sync, name, 'a mask has "Email"')
+    sync.reload(capture(sync) + sinks(sync, TOPIC, mask("Email,email")))
+    arrives(sync, 3)
+
+
+@full_scenario
+def similar_name_does_not_stop_a_sink_that_has_delivered_rows(sync):
+    start(sync, capture(sync) + sinks(sync, TOPIC, mask("email,NAME", "other"), mask()))
+    sync.reload(capture(sync) + sinks(sync, TOPIC, mask("email,NAME")))
+    sync.source("insert into users values (4, 'n', 'secret4')")
+    arrives(sync, 4)
+
+
+@full_scenario
+def sink_that_returns_with_a_typo_is_refused(sync):
+    start(sync, capture(sync) + sinks(sync, TOPIC, mask()))
+    sync.reload(capture(sync))
+    sync.source("insert into users values (4, 'n', 'secret4')")
+    edited = capture(sync) + sinks(sync, TOPIC, mask("emails"))
+    assert "refusal: a mask now has" in effects(sync, edited)["lines"]
+    sync.reload(edited)
+    problem(sync, "lines", '"emails" in place of "email"')
+    sync.reload(capture(sync) + sinks(sync, TOPIC, mask()))
+    arrives(sync, 4)
+
+
+@full_scenario
+def reset_of_a_refused_sink_keeps_its_rows(sync):
+    start(sync, capture(sync) + sinks(sync, TOPIC, mask()))
+    sync.reload(capture(sync) + sinks(sync, TOPIC, mask("emial")))
+    problem(sync, "copy", '"emial" in place of "email"')
+    assert "emial" in refused_reset(sync, "copy")
+    sync.expect("select id from users", 1, 2, 3)
+
+
+@full_scenario
+def excluded_key_column_is_reported(sync):
+    sync.source(USERS)
+    sync.start(EVOLVING | {"field.exclude.list": ["id"]}).equal("users")
+    assert "is written despite field.exclude.list" in sync.weir.log()
 
 
 @full_scenario

@@ -35,6 +35,7 @@ class decider {
         if (defined_ == nullptr) return not_found();
         if (kind == change_kind::remove) return remove();
         if (kind == change_kind::promote) return promote();
+        if (kind == change_kind::set_masks) return set_masks();
         if (image_.runs_outside(component_)) return runs_outside();
         if (kind == change_kind::restart) return restart();
         set_target(request_.target);
@@ -137,6 +138,21 @@ class decider {
         return std::move(accepted_);
     }
 
+    decision set_masks() {
+        write_masks_of_state(request_.masks);
+        return std::move(accepted_);
+    }
+
+    // The record has the name that the component's state has, so a rename keeps it.
+    void write_masks_of_state(const std::string& text) {
+        const auto& was = defined_ != nullptr ? defined_->was : component_.editions.was;
+        const auto& name = was.empty() ? name_ : was;
+        if (text == image_.component(name).masks) return;
+        auto value = text.empty() ? "" : write_masks(text);
+        if (value.size() > value_bytes_max) value.clear();
+        add_record(accepted_.writes, {.type = record_type::masks, .name = name}, value);
+    }
+
     decision forget() {
         if (defined_ == nullptr) drop_state();
         return std::move(accepted_);
@@ -161,6 +177,9 @@ class decider {
     void drop_state() {
         set_target(target_state::running);
         if (component_.restart_at > 0) write(record_type::restart, {});
+        // A sink that returns continues at its offsets, so its masks still count.
+        const auto& kind = defined_ != nullptr ? defined_->kind : component_.editions.kind;
+        if (kind != "sink") write_masks_of_state({});
     }
 
     void write(record_type type, std::string_view value) {

@@ -14,6 +14,7 @@ enum class change_kind : std::uint8_t {
     restart,        // uses `task` and `only_failed`
     promote,        // makes the definition in this member's file the newest
     set_log_level,  // `name` is the logger; uses `level`
+    set_masks,      // uses `masks`
     forget,         // drops the target state of a component that has left every file
     rename,         // passes the target state on to `successor`
 };
@@ -30,6 +31,7 @@ struct change {
     bool only_failed = false;
     std::string level;
     std::string successor;
+    std::string masks;
 };
 
 struct accepted_change {

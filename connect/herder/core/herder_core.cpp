@@ -294,6 +294,10 @@ target_state herder_core::target_of(const std::string& name) const {
     return state_->image.component(name).target;
 }
 
+std::string herder_core::masks_of(const std::string& state_name) const {
+    return state_->image.component(state_name).masks;
+}
+
 bool herder_core::is_settled(const std::string& name) const {
     return is_component_settled(state_->image, name);
 }

@@ -91,6 +91,8 @@ class herder_core {
     // Without `config` and `version`. Nothing if find() is null.
     std::optional<connector_view> status_of(const std::string& name) const;
     target_state target_of(const std::string& name) const;
+    // What pipeline::mask_history knows of the definition that last ran in the group; may be empty.
+    std::string masks_of(const std::string& state_name) const;
     // Whether every owner has performed the latest change, and no task is moving. If the target is
     // `stopped`, all tasks have also ended, so the offsets may be changed.
     bool is_settled(const std::string& name) const;

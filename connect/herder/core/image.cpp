@@ -100,6 +100,9 @@ bool apply_to_component(group_image& image, const record_key& key, std::string_v
             return apply_offer(component, key, value, at);
         case record_type::history:
             return apply_history(component, value, at);
+        case record_type::masks:
+            component.masks = read_masks(value);
+            return value.empty() || !component.masks.empty();
         case record_type::refusal:
             component.refusals.erase(std::string(key.scope));
             if (!value.empty()) component.refusals.insert(std::string(key.scope));
@@ -127,8 +130,8 @@ bool apply_to_component(group_image& image, const record_key& key, std::string_v
 
 bool is_about_group(record_type type) {
     using enum record_type;
-    return type == member || type == offer || type == record_type::history || type == refusal ||
-           type == assignment || type == balance;
+    return type == member || type == offer || type == record_type::history || type == masks ||
+           type == refusal || type == assignment || type == balance;
 }
 
 }  // namespace
@@ -229,7 +232,7 @@ void group_image::spread_changes() {
 
 void group_image::erase_if_empty(const std::string& name) {
     const auto& found = component(name);
-    if (!found.editions.editions.empty()) return;
+    if (!found.editions.editions.empty() || !found.masks.empty()) return;
     if (found.is_defined() || found.version() > 0 || !found.own_offer.empty()) return;
     if (!found.pinned_to.empty() || !found.refusals.empty() || !found.local.is_idle()) return;
     // In a group these stay until the leader has deleted their records.

@@ -39,6 +39,7 @@ struct component_config {
     std::vector<std::int32_t> restart_counts;  // by task
     std::vector<slot> slots;                   // by task
     std::string slots_was;                     // `was` of the definition that they run with
+    std::string masks;                         // see herder_core::masks_of()
     position connector_at = 0;
     position history_at = 0;
     position target_at = 0;

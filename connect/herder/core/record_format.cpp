@@ -25,7 +25,7 @@ struct key_shape {
 };
 
 // In the order of record_type.
-constexpr std::array<key_shape, 14> key_shapes = {{
+constexpr std::array<key_shape, 15> key_shapes = {{
     {.prefix = "connector/", .has_name = true},
     {.prefix = "target/", .has_name = true},
     {.prefix = "restart/", .has_name = true},
@@ -33,6 +33,7 @@ constexpr std::array<key_shape, 14> key_shapes = {{
     {.prefix = "member/", .has_scope = true},
     {.prefix = "offer/", .has_scope = true, .has_name = true},
     {.prefix = "history/", .has_name = true},
+    {.prefix = "masks/", .has_name = true},
     {.prefix = "refusal/", .has_scope = true, .has_name = true},
     {.prefix = "assignment/", .has_name = true},
     {.prefix = "balance"},
@@ -296,6 +297,14 @@ std::optional<history> read_history(std::string_view text) {
         added.next = each.items()[1].string();
     }
     return out;
+}
+
+std::string write_masks(std::string_view text) {
+    return write_field("masks", text);
+}
+
+std::string read_masks(std::string_view value) {
+    return std::string(parse_value(value)["masks"].string());
 }
 
 std::string write_assignment(const std::vector<slot>& slots, std::string_view was) {

@@ -17,6 +17,7 @@ enum class record_type : std::uint8_t {
     member,
     offer,
     history,
+    masks,
     refusal,
     assignment,
     balance,
@@ -88,6 +89,9 @@ std::string write_member(const member_record& member);
 std::optional<member_record> read_member(std::string_view text);
 std::string write_history(const history& known);
 std::optional<history> read_history(std::string_view text);
+// `text` is that of pipeline::mask_history. Reading returns an empty text for a bad value.
+std::string write_masks(std::string_view text);
+std::string read_masks(std::string_view value);
 // Empty if there are no slots. `was` is that of the definition that the tasks run with.
 std::string write_assignment(const std::vector<slot>& slots, std::string_view was = {});
 std::optional<std::vector<slot>> read_assignment(std::string_view text);

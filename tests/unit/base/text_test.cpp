@@ -9,6 +9,7 @@
 #include "base/text/base64.hpp"
 #include "base/text/glob.hpp"
 #include "base/text/lists.hpp"
+#include "base/text/nearest_name.hpp"
 #include "base/text/numbers.hpp"
 #include "base/text/placeholders.hpp"
 #include "base/text/regex.hpp"
@@ -122,6 +123,16 @@ TEST(regex, returns_any_number_of_groups) {
     std::array<std::string_view, 41> groups;
     ASSERT_TRUE(regex::compile(text)->find(text, 0, groups));
     EXPECT_EQ(groups[40].data(), &text[39]);
+}
+
+TEST(is_misspelling, finds_typos_but_not_related_names) {
+    for (const auto* each : {"Email", "e_mail", "emial", "meail", "emali", "emal", "emmail"})
+        EXPECT_TRUE(is_misspelling(each, "email")) << each;
+    for (const auto* each : {"email", "emails", "email2", "mail", "gmail", "email_id", ""})
+        EXPECT_FALSE(is_misspelling(each, "email")) << each;
+    EXPECT_FALSE(is_misspelling("lat", "last"));
+    EXPECT_FALSE(is_misspelling("__deleted", "deleted"));
+    EXPECT_FALSE(is_misspelling("line12", "line21"));
 }
 
 }  // namespace

@@ -230,6 +230,27 @@ TEST_F(precedence, a_renamed_component_holds_the_state_of_its_former_name) {
     EXPECT_EQ(first.successor_of("f"), "g");
 }
 
+TEST_F(precedence, the_masks_that_ran_reach_a_new_member_and_end_with_the_component) {
+    auto& first = start("a", {edited("one")});
+    ASSERT_TRUE(ask({.kind = set_masks, .name = "f", .masks = "{}"}));
+    EXPECT_TRUE(ask({.kind = set_masks, .name = "f", .masks = "{}"})->writes.empty());
+    EXPECT_EQ(start("b", {}).masks_of("f"), "{}");
+    reload(first, {});
+    ASSERT_TRUE(ask({.kind = forget, .name = "f"}));
+    EXPECT_FALSE(ask({.kind = set_masks, .name = "f", .masks = "{}"}));
+    EXPECT_EQ(first.masks_of("f"), "");
+}
+
+TEST_F(precedence, the_masks_of_a_sink_outlive_its_rename_and_removal) {
+    auto sink = edited("one", "g", "f");
+    sink.kind = "sink";
+    auto& first = start("a", {sink});
+    ASSERT_TRUE(ask({.kind = set_masks, .name = "g", .masks = "{}"}));
+    reload(first, {});
+    ASSERT_TRUE(ask({.kind = forget, .name = "g"}));
+    EXPECT_EQ(first.masks_of("f"), "{}");
+}
+
 TEST_F(precedence, the_history_survives_the_loss_of_the_config_topic) {
     auto& first = start("a", {edited("clear")});
     start("b", {edited("masked")});

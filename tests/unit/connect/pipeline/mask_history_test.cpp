@@ -47,12 +47,16 @@ TEST_F(masks_so_far, follow_an_edit_that_runs_on_another_worker) {
     EXPECT_EQ(history_.check({&sql_, &typo_}, typo_), "");
 }
 
-TEST_F(masks_so_far, follow_a_rename_and_end_with_a_removal) {
+TEST_F(masks_so_far, follow_a_rename_and_outlive_the_removal_of_a_sink) {
     auto renamed = typo_;
     renamed.was = std::exchange(renamed.name, "next");
     EXPECT_NE(history_.check({&renamed}, renamed), "");
     history_.note_removal(sink_);
-    EXPECT_EQ(history_.check({&typo_}, typo_), "");
+    history_.review({}, true);
+    restart();
+    EXPECT_NE(history_.check({&typo_}, typo_), "");
+    const auto other = hiding("phone");
+    EXPECT_EQ(history_.check({&other}, other), "");
 }
 
 TEST_F(masks_so_far, pass_to_a_writer_that_replaces_another) {
@@ -70,6 +74,23 @@ TEST_F(masks_so_far, wait_for_a_sink_that_is_not_loaded_yet) {
     EXPECT_NE(history_.check({&edited, &sink_}, edited), "");
     history_.review({&edited}, true);
     EXPECT_EQ(history_.check({&edited, &sink_}, edited), "");
+}
+
+TEST_F(masks_so_far, reach_a_new_worker_through_the_group) {
+    const auto shared = mask_history::text_to_share(sink_, "");
+    EXPECT_EQ(mask_history::text_to_share(sink_, shared), "");
+    mask_history fresh("");
+    fresh.review({&sql_, &typo_}, true);
+    EXPECT_NE(fresh.check({&sql_, &typo_}, typo_, shared), "");
+    EXPECT_NE(fresh.admit({&sql_, &typo_}, typo_, shared), "");
+    EXPECT_EQ(fresh.admit({&sql_, &sink_}, sink_, shared), "");
+}
+
+TEST_F(masks_so_far, include_the_aliases_of_a_writer) {
+    const auto shared = mask_history::text_to_share(sql_, "");
+    const auto edited = selecting("login");
+    EXPECT_NE(mask_history("").admit({&edited, &sink_}, edited, shared), "");
+    EXPECT_NE(mask_history::text_to_share(edited, shared), "");
 }
 
 TEST(mask_history, starts_empty_from_a_damaged_or_newer_file) {

@@ -139,6 +139,22 @@ TEST(check_masks, refuses_a_similar_name_in_place_of_a_hidden_field) {
     EXPECT_EQ(check_masks(list_masks(hiding("email,mail")), hiding("mail")), "");
 }
 
+TEST(check_masks, refuses_a_mask_that_moves_from_the_value_to_the_key) {
+    const auto hiding = [](std::initializer_list<const char*> types, const char* field = "email") {
+        component out = {.kind = component_kind::sink, .from = {"users"}};
+        for (const auto* each : types)
+            out.smt.push_back({.type = each, .options = {{"fields", field}}});
+        return out;
+    };
+    const auto value = hiding({"MaskField$Value"});
+    const auto key = hiding({"MaskField$Key"});
+    const auto both = hiding({"MaskField$Key", "MaskField$Value"});
+    EXPECT_NE(check_masks(list_masks(value), key), "");
+    EXPECT_EQ(check_masks(list_masks(value), both), "");
+    EXPECT_EQ(check_masks(list_masks(both), key), "");
+    EXPECT_NE(check_masks(list_masks(key), hiding({"MaskField$Key"}, "emial")), "");
+}
+
 TEST(check_masks, accepts_a_mask_whose_table_has_left_or_that_never_applied) {
     EXPECT_EQ(check_masks(list_masks(masking({"shop.*"})), masking({"shop.orders"})), "");
     EXPECT_EQ(check_masks({}, masking({"orders"}, "users")), "");
