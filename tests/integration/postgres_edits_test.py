@@ -279,6 +279,24 @@ def undone_rounding_is_a_problem(sync):
 
 
 @full_scenario
+def omitted_column_of_an_unknown_type_is_a_problem(sync):
+    sync.source(TABLES + "alter table items add words tsquery default 'a'")
+    sync.start(EVOLVING, PLAIN | {"include.unknown.datatypes": False})
+    sync.expect("select id from items", 1, 2, 3)
+    edit(sync, PLAIN | {"include.unknown.datatypes": True}, EVOLVING)
+    problem(sync, "shop", "public.items.*former include.unknown.datatypes.*weir reset shop")
+
+
+@full_scenario
+def undone_adjustment_of_field_names_is_a_problem(sync):
+    sync.source(TABLES + 'alter table items add "unit price" int default 5')
+    sync.start(EVOLVING, PLAIN | {"field.name.adjustment.mode": "avro"})
+    sync.expect("select unit_price from items", 5, 5, 5)
+    edit(sync, PLAIN, EVOLVING)
+    problem(sync, "shop", "public.items.*former field.name.adjustment.mode.*weir reset shop")
+
+
+@full_scenario
 def undone_cast_is_a_problem(sync):
     cast = UNWRAP | {"transforms": "u,c", "transforms.c.type": "Cast$Value",
                      "transforms.c.spec": "n:int8"}

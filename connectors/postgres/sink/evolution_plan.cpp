@@ -283,8 +283,8 @@ class evolution_planner {
     // Adding it again would leave the old rows without their values.
     void report_lost(const outline_column& column) {
         out_.obstacle = described(column) +
-                        " is missing in the target. Rename it back, list it in field.exclude.list, "
-                        "or add it and then fill it with weir snapshot: " +
+                        " is missing in the target. Rename it back if it was renamed, list it in "
+                        "field.exclude.list, or add it and then fill it with weir snapshot: " +
                         alter_ + "ADD COLUMN " + declaration(column) + ";";
     }
 
