@@ -1,6 +1,7 @@
 """The steps of changes_test.py that concern time and storage: stops, retention, and lost data."""
 import json
 
+from changes_referee import Fault, within_patience
 from changes_steps import ROLES, check, pause, step, write
 from node import wait_for, write_text
 from workers import SECONDS
@@ -69,10 +70,16 @@ def delete_topic(site, which):
     if not has_read_all_events(site):
         return
     view = site.components["totals"]
-    site.delete_topic({"events": "events",
-                       "orders": site.components["capture"].topic("public.orders"),
-                       "output": view.output,
-                       "state": f"weir-state.connect-{view.definition.state_name}"}[which])
+    topic = {"events": "events",
+             "orders": site.components["capture"].topic("public.orders"),
+             "output": view.output,
+             "state": f"weir-state.connect-{view.definition.state_name}"}[which]
+    existed = topic in site.topics()
+    site.delete_topic(topic)
+    # The output stays right until the view's next change, so the referee may not notice the loss.
+    if which == "state" and existed and not within_patience(
+            lambda: any(topic in each for each in site.nodes.problems())):
+        raise Fault("a deleted state topic is not reported", site.nodes.problems())
     if which == "events":
         site.expired = frozenset(site.sent)
         site.create_stream()

@@ -44,6 +44,7 @@ class Plans:
         self.activity = {}  # of each component, before the promised change
         self.is_reset = False  # whether the promise is that of `weir reset`
         self.last = None  # the plan of the change that is being made
+        self.earlier_problems = []  # those of /health before the promised change
 
     @contextlib.contextmanager
     def disturbance(self):
@@ -98,6 +99,7 @@ class Plans:
         self.promise, self.is_reset = {}, is_reset
         if self.is_calm:
             self.promise = {each["name"]: each for each in self.last["components"]}
+            self.earlier_problems = self.site.nodes.problems()
             self.activity = {each.role: each.activity(self.site) for each in self.site.present()}
         self.is_calm = False
         for name, entry in self.promise.items():
@@ -156,6 +158,8 @@ class Plans:
         # lists only the component that changes.
         is_kept = promise.get(component.name, {"action": "kept"})["action"] == "kept"
         if is_kept and "has other labels" in message:
+            return
+        if any(each.startswith(message) for each in self.earlier_problems):
             return
         if promise and not any(map(has_warning, promise.values())):
             raise Fault(f"a plan does not foresee the problem of {component.role}", message)

@@ -53,7 +53,9 @@ class Referee:
     def problems_of(self, component):
         """The lines that name the component, without their duration and backlog."""
         name = re.escape(component.name)
-        pattern = rf'({component.kind}\.|connect-|weir reset |connector |"){name}(?![\w.])'
+        # After a swap of names, a slot has the name of another source.
+        before = rf'{component.kind}\.|connect-|weir reset |connector |(?<!slot )"'
+        pattern = rf"({before}){name}(?![\w.])"
         return sorted({re.sub(r" \(for \d.*", "", each) for each in self.site.nodes.problems()
                        if re.search(pattern, each)})
 

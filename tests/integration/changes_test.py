@@ -12,6 +12,7 @@ import time
 import changes_detours  # noqa: F401 (registers its steps)
 import changes_migrations  # noqa: F401 (registers its steps)
 import changes_mishaps  # noqa: F401 (registers its steps)
+import psycopg2
 from changes_nodes import Rejected
 from changes_plans import NoPlans, Plans
 from changes_referee import Fault, Referee
@@ -43,6 +44,8 @@ def script_of(seed, names):
     """Faults need several steps on one component, so a seed favours a few steps and roles."""
     choose = random.Random(seed)
     script = [f"with:{each}" for each in TRAITS if choose.random() < 0.2]
+    if {"with:exact", "with:unwrap"} <= set(script):  # both choose the format of the capture
+        script.remove("with:unwrap")
     favoured_names = choose.sample(names, min(len(names), 6))
     favoured_names += [each for each in ("edit", "migrate") if each in names]
     favoured_roles = choose.sample(ROLES, 2)
@@ -87,7 +90,7 @@ class Runner:
                 return None, script
             except Fault as fault:
                 found = fault
-            except (AssertionError, Rejected) as error:
+            except (AssertionError, Rejected, psycopg2.Error) as error:
                 found = Fault(f"{done[-1] if done else 'the start'} fails", error)
             for at, node in enumerate(site.nodes.all if self.options.logs else (), 1):
                 name = f"seed{self.seed}-node{at}.log"
