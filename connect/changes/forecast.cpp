@@ -148,7 +148,7 @@ void add_unchanged_data(const component& before, const component& now, component
     }
     if (before.partitions != now.partitions) {
         into.add({effect_kind::leftover, "existing topics keep their number of partitions",
-                  "to change it, delete them and " + reset_command(now)});
+                  "to change it, stop the component, delete them and " + reset_command(now)});
     }
 }
 
@@ -270,7 +270,9 @@ void forecast_view(const component_edit& edit, component_plan& into) {
         into.add({effect_kind::leftover,
                   "if its input is a table, all rows that its SQL does not compute from the input "
                   "are deleted; earlier results stay if the input is a stream, the SQL reads _op, "
-                  "or another component writes the output"});
+                  "or another component writes the output; readers then get those results twice",
+                  "reset the views and Postgres sinks that read the output too, if retention has "
+                  "removed records of it, or if they must not count results twice"});
     }
     if (!to.component().is_stateful) return;
     if (!found->missing_inputs.empty()) {

@@ -9,5 +9,5 @@ weir_library(weir_kafka handle.cpp producer.cpp consumer.cpp message_batch.cpp
 # The worker's clients, which use either librdkafka or the built-in client.
 weir_library(weir_kafka_clients client_choice.cpp group_consumer.cpp reset_log.cpp
   wake_signal.cpp builtin/producer.cpp builtin/reader.cpp
-  COLD builtin/admin.cpp builtin/settings.cpp
+  COLD builtin/admin.cpp builtin/settings.cpp builtin/partitioner.cpp
   LINK weir_kafka)

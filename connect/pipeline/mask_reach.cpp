@@ -160,6 +160,13 @@ bool is_moved(const component& of, const hidden_field& field) {
     return out;
 }
 
+// A tombstone has no value to hide.
+bool is_only_for_tombstones(const component& of, const hidden_field& field) {
+    if (field.is_of_key || field.step_count == of.smt.size()) return false;
+    const auto& step = of.smt[field.step_count];
+    return step.predicate.ends_with("RecordIsTombstone") && !step.negate;
+}
+
 std::vector<hidden_field> all_hidden_fields(const component& of) {
     std::vector<hidden_field> out;
     for (std::size_t index = 0; index < of.smt.size(); ++index) {
@@ -205,6 +212,13 @@ std::vector<mask_state> mask_states(const component& of) {
                        .is_uncertain = each.is_filter});
     }
     for (const auto& each : all_hidden_fields(of)) {
+        if (is_only_for_tombstones(of, each)) {
+            out.push_back(
+                {.checksum = checksum_of(std::string(each.name)),
+                 .cause = fmt::format("the mask of \"{}\" applies only to tombstones", each.name),
+                 .is_uncertain = true});
+            continue;
+        }
         const bool has_other_name = is_renamed(of, each);
         const auto cause = fmt::format("a step renames or moves \"{}\" before its mask", each.name);
         out.push_back({.checksum = checksum_of(std::string(each.name)),

@@ -16,10 +16,12 @@
 namespace weir::connect::pipeline {
 namespace {
 
+// False if the topic is empty, which stands for an unknown one.
 bool excludes_topic(const data::transform_step& step, std::string_view topic) {
     if (topic.empty() || !tests_topic(step)) return false;
-    const auto pattern = base::regex::compile(kafka::value_of(step.predicate_options, "pattern"));
-    return pattern && pattern->matches_whole(topic) == step.negate;
+    const auto pattern =
+        base::java_regex::of_pattern(kafka::value_of(step.predicate_options, "pattern"));
+    return pattern && pattern->matches(topic) == step.negate;
 }
 
 // The items of field.exclude.list that may apply to this input.
@@ -34,15 +36,11 @@ std::vector<std::string> excluded_fields_in(const component& sink, const std::st
     return out;
 }
 
-// Nothing if that depends on more than the topic.
-std::optional<bool> applies_to(const component& sink, std::size_t index, const std::string& topic) {
+// Whether the step's predicate rejects this input, under the name that earlier steps give it.
+bool skips_input(const component& sink, std::size_t index, const std::string& topic) {
     const auto& step = sink.smt[index];
-    if (!tests_topic(step)) return true;
-    const auto name = routed_name(std::span(sink.smt).first(index), topic);
-    const auto regex =
-        base::java_regex::of_pattern(kafka::value_of(step.predicate_options, "pattern"));
-    if (!name || !regex) return {};
-    return regex->matches(*name) != step.negate;
+    return tests_topic(step) &&
+           excludes_topic(step, routed_name(std::span(sink.smt).first(index), topic).value_or(""));
 }
 
 // What the sink leaves out of the topic's records: "the field ...", or a step with its options.
@@ -53,7 +51,7 @@ std::set<std::string> omissions_in(const component& sink, const std::string& top
     };
     for (std::size_t index = 0; index < sink.smt.size(); ++index) {
         const auto& step = sink.smt[index];
-        if (!applies_to(sink, index, topic).value_or(true)) continue;
+        if (skips_input(sink, index, topic)) continue;
         std::ranges::for_each(hidden_fields(step), add_field);
         if (is_filter(step) || !kept_fields(step).empty())
             out.insert(fmt::format("what {} drops", short_type(step.type)));
@@ -123,9 +121,13 @@ std::uint32_t decoding_checksum(const component& sink, std::string_view topic) {
     return base::crc32c(base::as_bytes(text)) | 1U;
 }
 
-bool deletes_by_key(const component& sink) {
+bool applies_deletes(const component& sink) {
     const auto* deletes = sink.settings.find("delete.enabled");
-    if (sink.type != "postgres" || (deletes != nullptr && deletes->integer == 0)) return false;
+    return deletes == nullptr || deletes->integer != 0;
+}
+
+bool deletes_by_key(const component& sink) {
+    if (sink.type != "postgres" || !applies_deletes(sink)) return false;
     const auto keys = sink.settings.text("primary.key.mode");
     const auto inserts = sink.settings.text("insert.mode");
     if (inserts == "insert" || keys == "none" || keys == "kafka") return false;
@@ -173,8 +175,7 @@ std::vector<std::string> hidden_inputs(const component& sink, std::string_view t
     if (!list_of(sink, "field.include.list").empty()) return out;
     for (std::size_t index = 0; index < sink.smt.size(); ++index) {
         const auto& step = sink.smt[index];
-        const auto routed = routed_name(std::span(sink.smt).first(index), std::string(topic));
-        if (step.type.ends_with("$Key") || excludes_topic(step, routed.value_or(""))) continue;
+        if (step.type.ends_with("$Key") || skips_input(sink, index, std::string(topic))) continue;
         if (!kept_fields(step).empty()) return {};
         for (auto name : hidden_fields(step)) {
             if (input_names.contains(name)) out.emplace_back(input_names[name]);

@@ -19,6 +19,7 @@ sink_filters filters_of(const component& sink, std::string_view topic = {});
 // Of the options that decide which records are bad. Never 0. Sinks store it, as the one above.
 std::uint32_t decoding_checksum(const component& sink, std::string_view topic);
 
+bool applies_deletes(const component& sink);
 // Whether it is a Postgres sink that deletes the row with the key of a tombstone.
 bool deletes_by_key(const component& sink);
 

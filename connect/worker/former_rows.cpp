@@ -176,11 +176,15 @@ std::string remedy(const task_setup& setup, const row_replay& replay) {
     if (!setup.component->from_beginning) out += "set start = \"beginning\"; then ";
     if (const auto& table = replay.shortened_table(); !table.empty())
         out += fmt::format("write all rows of \"{}\" again with `weir snapshot`; then ", table);
-    if (replay.misfit().empty()) return out + "run " + reset_command(setup);
+    auto reset = "run " + reset_command(setup);
+    if (const auto& output = replay.shortened_output(); replay.is_edited() && !output.empty())
+        reset +=
+            fmt::format(", and then reset the views and Postgres sinks that read \"{}\"", output);
+    if (replay.misfit().empty()) return out + reset;
     return fmt::format(
         "the SQL does not fit earlier records, so write all rows again with `weir snapshot`; then "
-        "restart the task. If the problem stays, set missing_columns = \"null\"; then {}run {}",
-        out, reset_command(setup));
+        "restart the task. If the problem stays, set missing_columns = \"null\"; then {}{}",
+        out, reset);
 }
 
 // Empty if the outputs agree with the SQL.
@@ -190,6 +194,9 @@ std::string finding(const task_setup& setup, const row_replay& replay) {
         return "the transform was edited or one of its topics was deleted, and the output may have "
                "rows of the former SQL or lack rows of this one; retention has removed the records "
                "that would show it";
+    if (is_edited && !replay.shortened_output().empty())
+        return "the transform was edited, and retention has removed records of its output, so its "
+               "readers may have rows of the former SQL that a reset cannot delete";
     auto found = replay.differences();
     if (!setup.component->from_beginning) found.missing = 0;
     if (found == core::row_comparison::differences()) return {};

@@ -50,6 +50,7 @@ row_replay::row_replay(const task_setup& setup, claim rows, deadline until)
       until_(until),
       avro_(setup),
       cluster_(setup, {}),
+      moved_(setup),
       shared_(shared_outputs_of(setup)) {}
 
 std::vector<core::partition_name> row_replay::partitions_of(
@@ -97,14 +98,23 @@ std::expected<std::optional<bool>, run_end> row_replay::has_changes(const std::s
     return out;
 }
 
-// If all records have expired, the results still show what they were made of.
+// If all records have expired, the results still show what they were made of. If those have expired
+// too, the topic's writer does.
 std::expected<bool, run_end> row_replay::is_table(const std::string& topic) {
     auto found = has_changes(topic);
     for (const auto& each : setup_.component->routes) {
         if (found && !*found && base::glob_matches(each.from, topic)) found = has_changes(each.to);
     }
     if (!found) return std::unexpected(found.error());
-    return found->value_or(false);
+    if (*found) return **found;
+    const auto& ask = setup_.options->users_of;
+    if (!ask || !ask(setup_.component->name, topic).has_table_writer) return false;
+    for (const auto& each : partitions_of({topic})) {
+        const auto range = offsets_of(cluster_, each);
+        if (!range) return std::unexpected(range.error());
+        if (range->begin > 0) return true;
+    }
+    return false;
 }
 
 read_result row_replay::open() {
@@ -173,6 +183,7 @@ read_result row_replay::compute(const record_range& range, std::optional<std::ui
     const auto now_us = base::wall_us();
     read_result done;
     const auto visit = [&](const kafka::message& message) {
+        if (moved_.is_known_outdated(message)) return true;
         memory_.clear();
         results_.clear();
         const auto record = kafka::topic_record_of(message, memory_);
@@ -216,6 +227,10 @@ read_result row_replay::compare(const std::optional<core::partition_offsets>& co
     const auto end_of = [&](const auto& each) {
         return consumed ? core::offset_in(*consumed, each) : INT64_MAX;
     };
+    for (const auto& each : topics_) {
+        if (!tables_.contains(each.name)) continue;
+        if (auto done = moved_.survey(cluster_, each); !done) return done;
+    }
     std::uint32_t origin = 0;
     for (const auto& each : inputs) {
         const auto range = offsets_of(cluster_, each);
@@ -224,6 +239,9 @@ read_result row_replay::compare(const std::optional<core::partition_offsets>& co
         if (auto done = compute({each, 0, end_of(each), 0}, ++origin); !done) return done;
     }
     for (const auto& each : partitions_of(outputs_)) {
+        const auto range = offsets_of(cluster_, each);
+        if (!range) return std::unexpected(range.error());
+        if (range->begin > 0) shortened_output_ = each.first;
         if (auto done = read_output(each); !done) return done;
     }
     for (const auto& each : inputs) {

@@ -7,6 +7,7 @@
 
 #include "connect/converters/decoded_record.hpp"
 #include "connect/worker/core/row_comparison.hpp"
+#include "connect/worker/moved_rows.hpp"
 #include "connect/worker/partition_records.hpp"
 #include "connect/worker/transform_avro.hpp"
 
@@ -38,6 +39,8 @@ class row_replay {
     std::int64_t count_unknown_keys() const { return rows_.count_unknown_keys(); }
     // A table that has lost records to retention; empty if none has.
     const std::string& shortened_table() const { return shortened_table_; }
+    // The same for an output, whose readers may still have the rows of those records.
+    const std::string& shortened_output() const { return shortened_output_; }
     // Why the SQL does not fit the columns of an earlier record; empty if it fits all.
     const std::string& misfit() const { return misfit_; }
     // One of the compared outputs that another component writes too; empty if there is none.
@@ -64,6 +67,7 @@ class row_replay {
     std::unique_ptr<data::stream_transform> transform_;
     converters::value_decoder decoder_;
     cut_input cluster_;
+    moved_rows moved_;
     std::vector<kafka::topic_info> topics_;
     std::vector<std::string> shared_;
     std::set<std::string> tables_;
@@ -71,6 +75,7 @@ class row_replay {
     // The outputs of streams and logs of changes. The empty name stands for computed topics.
     std::set<std::string> event_outputs_;
     std::string shortened_table_;
+    std::string shortened_output_;
     std::string misfit_;
     core::row_comparison rows_;
     data::arena memory_;

@@ -57,11 +57,6 @@ bool keeps_history(const pipeline::component& sink) {
            sink.settings.text("primary.key.mode") == "kafka";
 }
 
-bool applies_deletes(const pipeline::component& sink) {
-    const auto* deletes = sink.settings.find("delete.enabled");
-    return deletes == nullptr || deletes->integer != 0;
-}
-
 }  // namespace
 
 sink_group::sink_group(const task_setup& setup, cut_input& input)

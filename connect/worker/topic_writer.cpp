@@ -127,7 +127,9 @@ write_result topic_writer::open(plan wanted) {
     options.settings.insert(options.settings.begin(), defaults.begin(), defaults.end());
     if (const auto most = component.record_bytes_max; most > 0) {
         constexpr std::int64_t queue_kbytes = 16384;
-        options.settings.emplace_back("message.max.bytes", fmt::to_string(most));
+        // The records of a view's state have up to 5 kB, whatever the limit of its results is.
+        const std::int64_t least = component.is_stateful ? 8192 : 0;
+        options.settings.emplace_back("message.max.bytes", fmt::to_string(std::max(most, least)));
         // Two of them find room.
         options.settings.emplace_back("queue.buffering.max.kbytes",
                                       fmt::to_string(std::max(queue_kbytes, most / 512 + 1)));
@@ -141,7 +143,9 @@ write_result topic_writer::open(plan wanted) {
         options.settings.emplace_back("transaction.timeout.ms",
                                       fmt::to_string(plan_.transaction_timeout.count()));
     }
-    record_bytes_max_ = setting_of(options, "message.max.bytes", 1000000);
+    record_bytes_max_ = component.record_bytes_max > 0
+                            ? component.record_bytes_max
+                            : setting_of(options, "message.max.bytes", 1000000);
     compresses_ = compresses(options);
     if (auto made = make_producer(options); !made) return std::unexpected(end_of(made.error()));
     const auto timeout = setup_.options->request_timeout;

@@ -2,6 +2,7 @@
 whose remedy makes it right. Method: edits of a running pipeline, compared with Postgres."""
 import subprocess
 
+from confluent_kafka.admin import NewPartitions
 from pipeline_process import weir
 from postgres_capture import component
 from sync_edits import stopped
@@ -309,11 +310,45 @@ def reset_plans_the_loss_to_retention(views):
     assert "lost: retention has removed the first records of items" in done.stdout, done
 
 
+@full_scenario
+def edit_after_the_output_has_expired(views):
+    view = start(views)
+    views.expire("some")
+    edit(views, view, HIGH)
+    views.blocked(view, 'weir reset some`, and then reset the views and Postgres sinks.*"some"')
+
+
+@full_scenario
+def edit_after_all_records_have_expired(views):
+    view = start(views)
+    for each in ("items", "some"):
+        views.expire(each)
+    edit(views, view, HIGH)
+    views.blocked(view, "weir snapshot.*weir reset some.*Postgres sinks")
+
+
+@full_scenario
+def table_has_gained_partitions(views):
+    views.capture = {"partitions": 3}
+    view = start(views, "select id, n from items where n > 2", compact=True)
+    views.commit("insert into items select g, g, 'x' from generate_series(10, 60) g")
+    views.admin.create_partitions([NewPartitions("items", 4)])["items"].result()
+    views.weir.stop()
+    views.run()
+    views.commit("update items set n = n + 100 where id > 5; delete from items where id > 50")
+    edit(views, view, view.sql + " and id < 1000")
+    is_right(views, view)
+    reset(views, "some")
+    views.until(lambda: "has gained partitions; restarting" in views.weir.log(), "the restart")
+    views.commit("insert into items select g, g, 'x' from generate_series(100, 140) g")
+    assert not views.problems(view)
+
+
 def raise_limit_after_a_large_row(views, sql):
     views.source(ITEMS)
     views.run()
     views.create("some", cleanup_policy="compact")
-    view = add_tolerating_repeats(views, sql, tolerance="all", record_bytes_max=10_000)
+    view = add_tolerating_repeats(views, sql, tolerance="all", record_bytes_max=2000)
     views.run()
     views.agree()
     views.source("insert into items values (10, 1, repeat('x', 15000)), (11, 1, 'x')")

@@ -81,6 +81,10 @@ database_result<void> table_writer::write_part(std::span<const row_write> writes
     if (writes.size() == 1) {
         if (first.sqlstate == "23503")
             first.text += "; to ignore foreign keys, set triggers = \"skip\"";
+        if (first.sqlstate == "23505" && run_->appends && !options_.tolerates)
+            first.text +=
+                "; to replace rows, set insert.mode = \"upsert\"; if an edit of the topic's writer "
+                "has been undone, delete the topic, and reset its writer and then this sink";
         if (first.sqlstate.starts_with("22") && run_->has_events)
             first.text += "; if a type has changed in the source, change it in the target too";
         if (first.sqlstate.starts_with("22") && run_->is_of_view)

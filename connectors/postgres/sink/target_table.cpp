@@ -120,7 +120,9 @@ std::string changed_key_advice(const target_table& table, const table_use& use,
         const auto& former = table.unique_indexes.front().constraint;
         if (former.empty()) return {};
         return " If the records had another key before, also run: ALTER TABLE " +
-               table.name.quoted() + " DROP CONSTRAINT " + connection::identifier(former) + ";";
+               table.name.quoted() + " DROP CONSTRAINT " + connection::identifier(former) +
+               "; If only earlier records have this key, instead delete the topic, and reset its "
+               "writer and then this sink.";
     }
     if (options.evolution == evolution_mode::none || options.evolution == evolution_mode::tables)
         return " If only earlier records have that key, delete the topic, and reset its source and "

@@ -155,6 +155,16 @@ TEST(check_masks, refuses_a_mask_that_moves_from_the_value_to_the_key) {
     EXPECT_NE(check_masks(list_masks(key), hiding({"MaskField$Key"}, "emial")), "");
 }
 
+TEST(check_masks, refuses_a_mask_that_is_limited_to_tombstones) {
+    component sink = {.kind = component_kind::sink,
+                      .smt = {{.type = "MaskField$Value", .options = {{"fields", "email"}}}}};
+    const auto listed = list_masks(sink);
+    sink.smt[0].predicate = "RecordIsTombstone";
+    EXPECT_NE(check_masks(listed, sink), "");
+    sink.smt[0].negate = true;
+    EXPECT_EQ(check_masks(listed, sink), "");
+}
+
 TEST(check_masks, accepts_a_mask_whose_table_has_left_or_that_never_applied) {
     EXPECT_EQ(check_masks(list_masks(masking({"shop.*"})), masking({"shop.orders"})), "");
     EXPECT_EQ(check_masks({}, masking({"orders"}, "users")), "");
