@@ -9,6 +9,7 @@
 #include "base/log.hpp"
 #include "base/time/clock.hpp"
 #include "connect/worker/group_offsets.hpp"
+#include "connect/worker/partition_growth.hpp"
 #include "connect/worker/row_replay.hpp"
 #include "connect/worker/sink_reader.hpp"
 #include "connect/worker/topic_patterns.hpp"
@@ -114,6 +115,11 @@ bool has_inputs_word(const offset_list& offsets, std::string_view word) {
         offsets, [&](const auto& each) { return core::inputs_in(each.metadata) == word; });
 }
 
+bool asks_for_comparison(const offset_list& offsets) {
+    return has_inputs_word(offsets, core::unknown_inputs) ||
+           has_inputs_word(offsets, core::unordered_inputs);
+}
+
 // Idle partitions keep an older word, so one match is enough.
 bool has_other_inputs(const offset_list& offsets, std::string_view own_word) {
     const auto has_word = [](const auto& each) { return !core::inputs_in(each.metadata).empty(); };
@@ -139,6 +145,13 @@ row_replay::claim claim_of(core::sql_history history, const offset_list& offsets
         return each.offset >= 0 && core::stamp_in(each.metadata).empty();
     });
     return history == core::sql_history::same || is_adopted ? own_keys : all_if_input_is_whole;
+}
+
+std::size_t count_partitions(const std::vector<kafka::topic_info>& topics) {
+    std::size_t out = 0;
+    for (const auto& each : topics)
+        out += each.partitions.size();
+    return out;
 }
 
 // True also if the cluster does not tell.
@@ -174,7 +187,12 @@ std::string remedy(const task_setup& setup, const row_replay& replay) {
             count);
     }
     if (!setup.component->from_beginning) out += "set start = \"beginning\"; then ";
-    if (const auto& table = replay.shortened_table(); !table.empty())
+    if (const auto& grown = replay.grown_table(); !grown.empty())
+        out += fmt::format(
+            "\"{}\" has gained partitions, so its records have no order: stop its writer, delete "
+            "that topic and reset the writer; then ",
+            grown);
+    else if (const auto& table = replay.shortened_table(); !table.empty())
         out += fmt::format("write all rows of \"{}\" again with `weir snapshot`; then ", table);
     auto reset = "run " + reset_command(setup);
     if (const auto& output = replay.shortened_output(); replay.is_edited() && !output.empty())
@@ -203,6 +221,7 @@ std::string finding(const task_setup& setup, const row_replay& replay) {
     if (found.surplus == 0 && found.changed == 0)
         return fmt::format("the output lacks {} rows that this SQL computes", found.missing);
     std::string_view other_cause = is_edited ? "" : " or of a deleted input";
+    if (!replay.grown_table().empty()) other_cause = " or of outdated records";
     if (!replay.shared_output().empty()) other_cause = " or of another component";
     return fmt::format(
         "the output has rows of former SQL{}: {} that this SQL leaves out and {} with other "
@@ -251,6 +270,10 @@ read_result former_rows::watch_outputs() {
     }
     if (question_.is_open() || base::steady_ms() < ask_at_ms_) return {};
     ask_at_ms_ = base::steady_ms() + id_check_interval_ms;
+    if (problem_.empty() && count_partitions(partitioned_outputs()) > output_partition_count_) {
+        if (auto done = find_grown_output(); !done) return done;
+        if (!problem_.empty()) return std::unexpected(may_heal("an output has gained partitions"));
+    }
     const auto topics = std::views::keys(output_ids_);
     ask_for_ids(setup_, {topics.begin(), topics.end()}, question_);
     return {};
@@ -284,10 +307,12 @@ read_result former_rows::check() {
         history_ = core::sql_history::unstarted;
     }
     if (auto noted = note_inputs(); !noted) return noted;
-    if (history_ == core::sql_history::same && has_other_inputs(*offsets, inputs_word_)) {
+    const bool is_unordered = has_inputs_word(*offsets, core::unordered_inputs);
+    if (history_ == core::sql_history::same &&
+        (is_unordered || has_other_inputs(*offsets, inputs_word_))) {
         history_ = core::sql_history::unstarted;
-        only_surplus_counts_ = !has_inputs_word(*offsets, core::unknown_inputs) ||
-                               core::may_be_volatile(setup_.component->stream.sql);
+        only_surplus_counts_ =
+            !asks_for_comparison(*offsets) || core::may_be_volatile(setup_.component->stream.sql);
     }
     ask_at_ms_ = base::steady_ms() + id_check_interval_ms;
     for (const auto& each : *offsets)
@@ -296,8 +321,44 @@ read_result former_rows::check() {
     if (done && problem_.empty() && history_ != core::sql_history::same)
         done = compare_rows(*offsets);
     is_mixed_ = !problem_.empty();
-    if (is_mixed_) base::log_warn("{}: {}", task_name(setup_), problem_);
+    if (done && !is_mixed_) done = find_grown_output();
+    if (!problem_.empty()) base::log_warn("{}: {}", task_name(setup_), problem_);
     return done;
+}
+
+// Only those of a transform whose results reach a view or a Postgres sink.
+std::vector<kafka::topic_info> former_rows::partitioned_outputs() const {
+    std::vector<kafka::topic_info> out;
+    const auto listing = setup_.topics->latest();
+    if (!listing) return out;
+    std::ranges::copy_if(listing->topics, std::back_inserter(out), [this](const auto& each) {
+        return each.partitions.size() > 1 && output_ids_.contains(each.name);
+    });
+    const auto& ask = setup_.options->feeds_a_table;
+    if (!out.empty() && !(ask && ask(setup_.component->name))) out.clear();
+    return out;
+}
+
+// Unlike those of a capture or a view, these results have no order across partitions.
+read_result former_rows::find_grown_output() {
+    const auto outputs = partitioned_outputs();
+    output_partition_count_ = count_partitions(outputs);
+    if (outputs.empty()) return {};
+    cut_input cluster(setup_, {});
+    if (auto connected = cluster.connect(); !connected) return connected;
+    partition_growth growth(setup_);
+    for (const auto& each : outputs) {
+        const auto has_grown = growth.has_grown(cluster, each);
+        if (!has_grown && !is_lasting(has_grown.error())) return std::unexpected(has_grown.error());
+        if (!has_grown.value_or(false)) continue;
+        problem_ = fmt::format(
+            "the topic {} has gained partitions, so a reader that lags or starts anew may take a "
+            "row's old record for the newest; set `partitions` to the new number, stop the "
+            "transform, delete the topic, run {}, and then reset its readers",
+            each.name, reset_command(setup_));
+        break;
+    }
+    return {};
 }
 
 read_result former_rows::find_view_rows() {
@@ -377,8 +438,10 @@ void former_rows::stamp(std::vector<kafka::group_offset>& offsets) const {
         if (!each.metadata.empty() && !word.empty()) each.metadata += ' ';
         each.metadata += word;
         const bool is_unknown = is_mixed_ && history_ != core::sql_history::edited;
-        each.metadata =
-            core::with_inputs(each.metadata, is_unknown ? core::unknown_inputs : inputs_word_);
+        std::string_view inputs =
+            is_unknown ? core::unknown_inputs : std::string_view(inputs_word_);
+        if (needs_comparison_) inputs = core::unordered_inputs;
+        each.metadata = core::with_inputs(each.metadata, inputs);
     }
 }
 
@@ -402,7 +465,7 @@ read_result delete_former_rows(const task_setup& setup, row_replay::deadline unt
     const auto outputs = read_output_ids(setup);
     if (!outputs) return std::unexpected(outputs.error());
     auto history = history_of(setup, *offsets, stamp_of(*setup.component, *outputs));
-    if (history == core::sql_history::same && has_inputs_word(*offsets, core::unknown_inputs))
+    if (history == core::sql_history::same && asks_for_comparison(*offsets))
         history = core::sql_history::unstarted;
     const bool is_edited = history == core::sql_history::edited;
     row_replay replay(setup, claim_of(history, *offsets), until);

@@ -27,6 +27,8 @@ class former_rows {
     // Before the records of a partition are taken.
     read_result check_offset(const core::partition_name& from, std::int64_t offset) const;
     void note_committed(const std::vector<kafka::group_offset>& offsets);
+    // Records may be taken out of order from now on, so the next start has to compare the rows.
+    void request_comparison() { needs_comparison_ = true; }
     // Empty if there is none.
     const std::string& problem() const { return problem_; }
     // Whether the SQL was edited, and the outputs agree with it.
@@ -39,12 +41,15 @@ class former_rows {
 
   private:
     read_result find_view_rows();
+    std::vector<kafka::topic_info> partitioned_outputs() const;
+    read_result find_grown_output();
     read_result compare_rows(const std::vector<kafka::group_offset>& offsets);
     std::string find_deleted_output(const topic_ids& now);
 
     const task_setup& setup_;
     topic_ids output_ids_;
-    topic_ids input_ids_;  // as this run first saw them
+    topic_ids input_ids_;                     // as this run first saw them
+    std::size_t output_partition_count_ = 0;  // of partitioned_outputs(), at the start
     std::string inputs_word_;
     side_question<topic_ids> question_;
     std::int64_t ask_at_ms_ = 0;
@@ -54,6 +59,7 @@ class former_rows {
     core::partition_offsets committed_;
     core::sql_history history_ = core::sql_history::same;
     bool is_mixed_ = false;
+    bool needs_comparison_ = false;
     bool only_surplus_counts_ = false;  // other values are no sign of another writer
     bool awaits_input_ = false;         // check() has found no topic to compare the output with
     std::string problem_;

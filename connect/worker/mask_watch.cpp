@@ -190,11 +190,21 @@ mask_watch::watched_topic mask_watch::watch(const std::string& name,
 }
 
 // Finds a typo that no former definition shows. A mask that has been in use is left alone.
-read_result mask_watch::check_first_row(const kafka::message& message, const watched_topic& topic,
-                                        const weir_value& row) {
+read_result mask_watch::check_first_row(const kafka::message& message, watched_topic& topic,
+                                        const weir_value& value, bool is_event) {
+    const auto* row = is_event ? data::find_field(value, "after") : &value;
+    // The old row of a delete may be written too, but it may have only the key columns.
+    const bool is_whole = !data::is_null(*row) && !is_rewritten_delete(*row);
+    if (const auto* before = is_event && !is_whole ? data::find_field(value, "before") : nullptr)
+        row = before;
     names_.clear();
-    add_names(row, names_);
-    return check_spelling(message, names_, topic.hidden);
+    add_names(*row, names_);
+    if (auto checked = check_spelling(message, names_, topic.hidden); !checked) return checked;
+    if (!is_whole || names_.empty()) return {};
+    topic.awaits_first_row = false;
+    topic.fields.clear();
+    setup_.history->topic_fields[std::string(message.topic)] = topic.fields.stored();
+    return {};
 }
 
 read_result mask_watch::check_row(const kafka::message& message, const record_decoder& decoder) {
@@ -221,9 +231,7 @@ read_result mask_watch::check_row(const kafka::message& message, const record_de
     if (!is_event && !is_typed) return {};
     const auto& row = is_event ? *after : value;
     if (topic.awaits_first_row) {
-        const auto* before =
-            is_event && data::is_null(row) ? data::find_field(value, "before") : nullptr;
-        if (auto checked = check_first_row(message, topic, before ? *before : row); !checked)
+        if (auto checked = check_first_row(message, topic, value, is_event); !checked)
             return checked;
     }
     names_.clear();
@@ -247,7 +255,6 @@ read_result mask_watch::check_row(const kafka::message& message, const record_de
                                                   : topic.fields.add(next, topic.hidden);
     if (renamed) return std::unexpected(cannot_heal(describe(message, *renamed)));
     if (topic.fields.stored().empty()) return {};
-    topic.awaits_first_row = false;
     if (auto& stored = setup_.history->topic_fields[name]; stored != topic.fields.stored())
         stored = topic.fields.stored();
     return {};

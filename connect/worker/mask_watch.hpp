@@ -32,8 +32,8 @@ class mask_watch {
 
     read_result check_row(const kafka::message& message, const record_decoder& decoder);
     watched_topic watch(const std::string& name, const record_decoder& decoder) const;
-    read_result check_first_row(const kafka::message& message, const watched_topic& topic,
-                                const weir_value& row);
+    read_result check_first_row(const kafka::message& message, watched_topic& topic,
+                                const weir_value& value, bool is_event);
     void add_key_names(const weir_value& key);
     read_result check_key(const kafka::message& message, const watched_topic& topic,
                           std::uint32_t table) const;

@@ -10,6 +10,7 @@
 #include "connect/data/column_types.hpp"
 #include "connect/data/generated_key.hpp"
 #include "connect/kafka/record_views.hpp"
+#include "connect/worker/partition_growth.hpp"
 #include "connect/worker/topic_patterns.hpp"
 #include "connect/worker/view_state.hpp"
 
@@ -22,6 +23,11 @@ constexpr std::int64_t tombstones_per_commit = 10'000;
 
 bool is_row_key(std::optional<std::string_view> key) {
     return key && !key->starts_with(data::generated_key_prefix);
+}
+
+std::int64_t consumed_end(const std::optional<core::partition_offsets>& consumed,
+                          const core::partition_name& partition) {
+    return consumed ? core::offset_in(*consumed, partition) : INT64_MAX;
 }
 
 bool names_output(const pipeline::component& transform, std::string_view topic) {
@@ -50,7 +56,6 @@ row_replay::row_replay(const task_setup& setup, claim rows, deadline until)
       until_(until),
       avro_(setup),
       cluster_(setup, {}),
-      moved_(setup),
       shared_(shared_outputs_of(setup)) {}
 
 std::vector<core::partition_name> row_replay::partitions_of(
@@ -177,13 +182,14 @@ void row_replay::take_results(std::optional<std::uint32_t> origin) {
 }
 
 // A record for which the SQL fails has no rows.
-read_result row_replay::compute(const record_range& range, std::optional<std::uint32_t> origin) {
+read_result row_replay::compute(const record_range& range, std::optional<std::uint32_t> origin,
+                                const visitor& is_wanted) {
     auto* retractor = dynamic_cast<data::row_retractor*>(transform_.get());
     const bool follows_truncates = partitions_of({range.from.first}).size() == 1;
     const auto now_us = base::wall_us();
     read_result done;
     const auto visit = [&](const kafka::message& message) {
-        if (moved_.is_known_outdated(message)) return true;
+        if (is_wanted && !is_wanted(message)) return true;
         memory_.clear();
         results_.clear();
         const auto record = kafka::topic_record_of(message, memory_);
@@ -221,22 +227,36 @@ read_result row_replay::read_output(const core::partition_name& partition) {
     });
 }
 
+// In a topic that has grown, the misplaced records of a row are older than its others.
+read_result row_replay::compute_table(const kafka::topic_info& table,
+                                      const std::optional<core::partition_offsets>& consumed) {
+    const auto has_grown = partition_growth(setup_).has_grown(cluster_, table);
+    if (!has_grown) return std::unexpected(has_grown.error());
+    std::vector<visitor> passes(1);
+    if (*has_grown) {
+        grown_table_ = table.name;
+        const auto count = table.partitions.size();
+        passes = {[count](const auto& each) { return is_misplaced(each, count); },
+                  [count](const auto& each) { return !is_misplaced(each, count); }};
+    }
+    for (const auto& is_wanted : passes) {
+        for (const auto& each : partitions_of({table.name})) {
+            const auto range = offsets_of(cluster_, each);
+            if (!range) return std::unexpected(range.error());
+            if (range->begin > 0) shortened_table_ = table.name;
+            auto done =
+                compute({each, 0, consumed_end(consumed, each), 0}, ++origin_count_, is_wanted);
+            if (!done) return done;
+        }
+    }
+    return {};
+}
+
 // The unconsumed records are read last, because another task may publish their results meanwhile.
 read_result row_replay::compare(const std::optional<core::partition_offsets>& consumed) {
-    const auto inputs = partitions_of(tables_);
-    const auto end_of = [&](const auto& each) {
-        return consumed ? core::offset_in(*consumed, each) : INT64_MAX;
-    };
     for (const auto& each : topics_) {
         if (!tables_.contains(each.name)) continue;
-        if (auto done = moved_.survey(cluster_, each); !done) return done;
-    }
-    std::uint32_t origin = 0;
-    for (const auto& each : inputs) {
-        const auto range = offsets_of(cluster_, each);
-        if (!range) return std::unexpected(range.error());
-        if (range->begin > 0) shortened_table_ = each.first;
-        if (auto done = compute({each, 0, end_of(each), 0}, ++origin); !done) return done;
+        if (auto done = compute_table(each, consumed); !done) return done;
     }
     for (const auto& each : partitions_of(outputs_)) {
         const auto range = offsets_of(cluster_, each);
@@ -244,8 +264,9 @@ read_result row_replay::compare(const std::optional<core::partition_offsets>& co
         if (range->begin > 0) shortened_output_ = each.first;
         if (auto done = read_output(each); !done) return done;
     }
-    for (const auto& each : inputs) {
-        if (auto done = compute({each, end_of(each), INT64_MAX, 0}, {}); !done) return done;
+    for (const auto& each : partitions_of(tables_)) {
+        auto done = compute({each, consumed_end(consumed, each), INT64_MAX, 0}, {});
+        if (!done) return done;
     }
     return {};
 }

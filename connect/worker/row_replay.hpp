@@ -7,7 +7,6 @@
 
 #include "connect/converters/decoded_record.hpp"
 #include "connect/worker/core/row_comparison.hpp"
-#include "connect/worker/moved_rows.hpp"
 #include "connect/worker/partition_records.hpp"
 #include "connect/worker/transform_avro.hpp"
 
@@ -41,6 +40,8 @@ class row_replay {
     const std::string& shortened_table() const { return shortened_table_; }
     // The same for an output, whose readers may still have the rows of those records.
     const std::string& shortened_output() const { return shortened_output_; }
+    // A table that has gained partitions; empty if none has.
+    const std::string& grown_table() const { return grown_table_; }
     // Why the SQL does not fit the columns of an earlier record; empty if it fits all.
     const std::string& misfit() const { return misfit_; }
     // One of the compared outputs that another component writes too; empty if there is none.
@@ -56,7 +57,10 @@ class row_replay {
     std::expected<std::optional<bool>, run_end> has_changes(const std::string& topic);
     std::expected<bool, run_end> is_table(const std::string& topic);
     bool is_change(const kafka::message& message);
-    read_result compute(const record_range& range, std::optional<std::uint32_t> origin);
+    read_result compute(const record_range& range, std::optional<std::uint32_t> origin,
+                        const visitor& is_wanted = {});
+    read_result compute_table(const kafka::topic_info& table,
+                              const std::optional<core::partition_offsets>& consumed);
     void take_results(std::optional<std::uint32_t> origin);
     read_result read_output(const core::partition_name& partition);
 
@@ -67,7 +71,6 @@ class row_replay {
     std::unique_ptr<data::stream_transform> transform_;
     converters::value_decoder decoder_;
     cut_input cluster_;
-    moved_rows moved_;
     std::vector<kafka::topic_info> topics_;
     std::vector<std::string> shared_;
     std::set<std::string> tables_;
@@ -76,8 +79,10 @@ class row_replay {
     std::set<std::string> event_outputs_;
     std::string shortened_table_;
     std::string shortened_output_;
+    std::string grown_table_;
     std::string misfit_;
     core::row_comparison rows_;
+    std::uint32_t origin_count_ = 0;
     data::arena memory_;
     std::vector<data::topic_record> results_;
 };

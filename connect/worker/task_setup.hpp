@@ -3,7 +3,6 @@
 #pragma once
 
 #include <memory>
-#include <set>
 
 #include "connect/kafka/client.hpp"
 #include "connect/pipeline/pipeline.hpp"
@@ -37,7 +36,6 @@ struct task_history {
     core::partition_offsets first_topic_ids;  // of a transform's `first_ends`
     core::transaction_limit transactions;
     bool has_lost_input = false;  // the last run of a stateless transform found a recreated topic
-    std::set<std::string> grown_topics;  // its inputs that moved_rows has to survey
     // Of a sink: the stored form of each topic's core::field_history, for the next commit.
     std::map<std::string, std::string> topic_fields;
 };

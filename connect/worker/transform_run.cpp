@@ -9,7 +9,7 @@
 
 #include "base/time/clock.hpp"
 #include "connect/worker/group_reader.hpp"
-#include "connect/worker/moved_rows.hpp"
+#include "connect/worker/partition_growth.hpp"
 #include "connect/worker/registry_wait.hpp"
 #include "connect/worker/replaced_rows.hpp"
 #include "connect/worker/task_memory.hpp"
@@ -47,7 +47,7 @@ class transform_run {
           writer_(setup),
           output_(setup, transform, writer_),
           former_(setup),
-          moved_(setup),
+          growth_(setup),
           replaced_(setup, transform, output_, writer_, former_),
           reader_(setup, {.on_assigned = [this](const auto& all) { return assign(all); },
                           .on_revoked = [this](const auto&, bool lost) { return release(lost); }}) {
@@ -69,7 +69,6 @@ class transform_run {
             writer_.open({.transactional_id = transform_transactional_id(setup_),
                           .transaction_timeout = component_.commit_interval + transaction_grace});
         if (opened) opened = former_.check();
-        if (opened) opened = moved_.open();
         if (!opened) return opened;
         control_.set_partial_trouble(former_.problem());
         for (const auto& each : component_.routes) {
@@ -83,7 +82,7 @@ class transform_run {
 
     read_result assign(const group_reader::partitions& all) {
         if (auto noted = former_.note_inputs(); !noted) return noted;
-        moved_.note_assignment();
+        growth_.note_assignment();
         return replaced_.load(all);
     }
 
@@ -102,6 +101,9 @@ class transform_run {
         reader_.pass_ends();
         warnings_.log();
         if (auto kept = former_.watch_outputs(); !kept) return kept;
+        if (growth_.has_old_records() && reader_.is_caught_up())
+            return std::unexpected(
+                may_heal("an input has gained partitions; restarting to compare the rows"));
         const auto age = clock::now() - committed_at_;
         const bool results_wait = writer_.in_transaction() && age >= commit_pace;
         const bool is_due = age >= component_.commit_interval || uncommitted_ >= limit;
@@ -150,9 +152,12 @@ class transform_run {
         if (!wanted) return {};
         const auto first = std::max(*wanted, messages_.at(begin).offset);
         if (auto kept = former_.check_offset(partition, first); !kept) return kept;
+        for (auto index = begin; index < end && growth_.watches(partition); ++index) {
+            if (auto checked = growth_.check(messages_.at(index)); !checked) return checked;
+            if (growth_.has_old_records()) former_.request_comparison();
+        }
         replaced_.note_read(partition, first);
         const auto now_ms = base::wall_ms();
-        const bool may_be_outdated = moved_.watches(partition);
         std::optional<std::int64_t> last;
         std::uint64_t count = 0;
         write_result done;
@@ -161,7 +166,7 @@ class transform_run {
             if (input.offset < *wanted) continue;
             if (index + 2 < end) prefetch(messages_.at(index + 2));
             ++count;
-            done = may_be_outdated ? take_if_current(input, now_ms) : output_.take(input, now_ms);
+            done = output_.take(input, now_ms);
             if (replaced_.take_truncate() && done) [[unlikely]] {
                 if (last) reader_.progress().give(partition, *std::exchange(last, std::nullopt));
                 done = remove_replaced(input);
@@ -174,12 +179,6 @@ class transform_run {
         metrics_.inputs.add(partition.first, count);
         if (last) reader_.progress().give(partition, *last);
         return done;
-    }
-
-    [[gnu::cold]] write_result take_if_current(const kafka::message& input, std::int64_t now_ms) {
-        const auto is_outdated = moved_.is_outdated(input);
-        if (!is_outdated) return std::unexpected(is_outdated.error());
-        return *is_outdated ? write_result() : output_.take(input, now_ms);
     }
 
     [[gnu::cold]] write_result remove_replaced(const kafka::message& truncate) {
@@ -259,7 +258,7 @@ class transform_run {
     topic_writer writer_;
     transform_output output_;
     former_rows former_;
-    moved_rows moved_;
+    partition_growth growth_;
     replaced_rows replaced_;
     group_reader reader_;
     kafka::message_batch messages_;

@@ -7,7 +7,7 @@ from pipeline_process import weir
 from postgres_capture import component
 from sync_edits import stopped
 from sync_pair import SECONDS, full_scenario
-from views_pipeline import main, parse
+from views_pipeline import View, main, parse
 
 ITEMS = """create table items(id int primary key, n int, secret text);
     insert into items select g, g, 'x' from generate_series(1, 9) g"""
@@ -338,10 +338,37 @@ def table_has_gained_partitions(views):
     views.commit("update items set n = n + 100 where id > 5; delete from items where id > 50")
     edit(views, view, view.sql + " and id < 1000")
     is_right(views, view)
+    # Keys move between all partitions, so any order of reading takes some old records last.
     reset(views, "some")
-    views.until(lambda: "has gained partitions; restarting" in views.weir.log(), "the restart")
-    views.commit("insert into items select g, g, 'x' from generate_series(100, 140) g")
-    assert not views.problems(view)
+    views.blocked(view, '"items" has gained partitions.*the writer; then run `weir reset some`')
+    with stopped(views, "shop"):
+        views.admin.delete_topics(["items"])["items"].result()
+        reset(views, "shop")
+    views.source("update items set n = 999 where id = 9")
+    views.until(lambda: {"id": 9, "n": 999} in view.rows.values(), "the table is loaded")
+    reset(views, "some")
+    is_right(views, view)
+
+
+@full_scenario
+def output_has_gained_partitions(views):
+    total = views.add("total", "_key", 'select count(*) as n from "some"',
+                      oracle="select count(*) as n from items where n <= 5")
+    # The test does not read this output: librdkafka hangs on a topic that loses partitions.
+    view = View("some", "id", LOW, compact=True)
+    views.more = view.text()
+    views.source(ITEMS)
+    views.run()
+    views.agree()
+    views.admin.create_partitions([NewPartitions("some", 4)])["some"].result()
+    views.blocked(view, "some has gained partitions.*weir reset some")
+    with stopped(views, "some"):
+        views.admin.delete_topics(["some"])["some"].result()
+        reset(views, "some")
+    reset(views, "total")
+    views.source("insert into items values (10, 1)")
+    views.agree(total)
+    views.until(lambda: not views.problems(view), "no problem")
 
 
 def raise_limit_after_a_large_row(views, sql):

@@ -1,0 +1,94 @@
+#include "connect/worker/partition_growth.hpp"
+
+#include <algorithm>
+
+#include "base/text/glob.hpp"
+#include "connect/data/generated_key.hpp"
+#include "connect/kafka/builtin/partitioner.hpp"
+#include "connect/kafka/record_views.hpp"
+
+namespace weir::connect::worker {
+namespace {
+
+// New partitions move at least half of the keys, but many records may have the same key.
+constexpr std::int64_t telling_records = 2000;
+
+bool is_read_as_table(const pipeline::component& transform, std::string_view topic) {
+    return std::ranges::any_of(transform.routes, [&](const data::stream_route& each) {
+        return !each.is_log && base::glob_matches(each.from, topic);
+    });
+}
+
+}  // namespace
+
+bool is_misplaced(const kafka::message& record, std::size_t partition_count) {
+    const auto count = static_cast<std::int32_t>(partition_count);
+    return record.key && kafka::builtin::partition_of_key(*record.key, count) != record.partition;
+}
+
+partition_growth::partition_growth(const task_setup& setup) : setup_(setup), avro_(setup) {
+    decoder_.set_input(data::stream_input::automatic, avro_.definition().registries);
+}
+
+void partition_growth::note_assignment() {
+    partitioned_inputs_.clear();
+    checked_counts_.clear();
+    const auto listing = setup_.topics->latest();
+    if (!listing) return;
+    for (const auto& each : listing->topics) {
+        if (each.partitions.size() > 1 && is_read_as_table(*setup_.component, each.name))
+            partitioned_inputs_[each.name] = each;
+    }
+}
+
+bool partition_growth::watches(const core::partition_name& partition) const {
+    if (has_old_records_ || !partitioned_inputs_.contains(partition.first)) return false;
+    const auto checked = checked_counts_.find(partition);
+    return checked == checked_counts_.end() || checked->second < telling_records;
+}
+
+read_result partition_growth::check(const kafka::message& record) {
+    const auto input = partitioned_inputs_.find(record.topic);
+    if (input == partitioned_inputs_.end()) return {};
+    ++checked_counts_[{input->first, record.partition}];
+    if (!is_misplaced(record, input->second.partitions.size()) || !is_change(record)) return {};
+    const auto topic = std::move(partitioned_inputs_.extract(input).mapped());
+    cut_input cluster(setup_, {});
+    if (auto connected = cluster.connect(); !connected) return connected;
+    const auto found = has_grown(cluster, topic);
+    if (!found) return std::unexpected(found.error());
+    has_old_records_ |= *found;
+    return {};
+}
+
+bool partition_growth::is_change(const kafka::message& record) {
+    const auto key = kafka::optional_text(record.key);
+    if (!key || !record.value || key->starts_with(data::generated_key_prefix)) return false;
+    memory_.clear();
+    const auto stored = kafka::topic_record_of(record, memory_);
+    const auto change = decoder_.decode(stored, memory_).change;
+    return !change.empty() && std::string_view("crud").contains(change);
+}
+
+std::expected<bool, run_end> partition_growth::has_grown(cut_input& cluster,
+                                                         const kafka::topic_info& topic) {
+    const auto count = topic.partitions.size();
+    if (count < 2) return false;
+    const auto last = std::ranges::max(topic.partitions);
+    // The last partition is a new one. If it has a misplaced key, the writer has other rules.
+    for (auto partition = last; partition >= 0; --partition) {
+        std::int64_t seen = 0;
+        bool has_misplaced = false;
+        const auto visit = [&](const kafka::message& record) {
+            has_misplaced = is_misplaced(record, count) && is_change(record);
+            return !has_misplaced && ++seen < telling_records;
+        };
+        const record_range range{.from = {topic.name, partition}, .open_wait_ms = 0};
+        if (auto done = scan_records(setup_, cluster, range, visit); !done)
+            return std::unexpected(done.error());
+        if (has_misplaced) return partition != last;
+    }
+    return false;
+}
+
+}  // namespace weir::connect::worker
