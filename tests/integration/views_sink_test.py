@@ -1,9 +1,10 @@
 """Goal: with the Postgres sink, a view is a table in another database.
 Method: a sink without options reads the views; its tables are compared with the source's answer."""
+from sync_edits import reset, stopped
 from sync_pair import full_scenario, scenario
 from views_bank import Bank
 from views_clicks import COUNTS, EVENT
-from views_pipeline import at, main
+from views_pipeline import View, at, main
 from views_shop import ITEMS, SUMS, Shop
 
 
@@ -124,6 +125,41 @@ def edited_key_of_a_windowed_view(views):
     views.run_remedy(views.problem("closed windows"))
     views.expect("select n from counts", 2)
     assert views.target.key("counts") == [("PRIMARY KEY (page, window_start)",)]
+
+
+@full_scenario
+def stream_becomes_a_table(views):
+    def text(sql):
+        return (View("latest", "_key", sql).text() +
+                views.sink("copy", {"from": ["latest"]}))
+
+    def click(*pages):
+        views.send("clicks", *({"page": each} for each in pages), counts=False)
+
+    views.run()
+    views.create("clicks")
+    total = views.add("total", "_key", "select sum(n) as n from latest")
+    views.more = text("select page::text as page, 1::bigint as n from clicks")
+    views.run()
+    click("a")
+    views.expect("select page, n from latest", ("a", 1))
+    views.shows(total, [{"n": 1}])
+    views.more = text("select page::text as page, count(*) as n from clicks group by 1")
+    views.run()
+    views.expect("select count(*) from latest", 2)
+    click("a")
+    views.blocked(total, '"latest" began as a stream.*weir reset total')
+    views.problem("each change of latest adds a row.*weir reset copy")
+    with stopped(views, "latest"):
+        views.admin.delete_topics(["latest"])["latest"].result()
+        reset(views, "latest")
+    views.target("drop table latest")
+    for name in ("total", "copy"):
+        reset(views, name)
+    click("a")
+    views.expect("select page, n from latest", ("a", 3))
+    views.shows(total, [{"n": 3}])
+    views.until(lambda: not views.problems(total) and not views.weir.trace("copy"), "no problem")
 
 
 @full_scenario

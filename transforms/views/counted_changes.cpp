@@ -42,6 +42,14 @@ bool allows_updates(const plan& in, std::size_t index) {
     return std::ranges::any_of(in.nodes, picks) && std::ranges::none_of(in.roots, counts);
 }
 
+// A topic that began as a stream is read as one, also after a view has begun to write it.
+bool may_count_view_rows(const view_state& state, std::size_t index) {
+    const auto& input = state.inputs[index];
+    const auto* running = state.context.running;
+    return input.is_stream && !input.is_log && !input.is_unwrapped && running != nullptr &&
+           running->inputs[index].needs_history;
+}
+
 bool needs_keys(const view_state& state, std::size_t index) {
     return is_watched(state, index) &&
            state.inputs[index].unwrapping >= data::unwrapping::suspected;
@@ -116,8 +124,25 @@ void note_record(view_state& state, std::size_t index, const sql::decoded_record
     state.is_described = false;
 }
 
+void note_view_row(view_state& state, std::size_t index, const sql::decoded_record& record) {
+    auto& input = state.inputs[index];
+    if (input.has_counted_change || record.change == "c" || !may_count_view_rows(state, index))
+        return;
+    if (!record.is_tombstone() && allows_updates(*state.context.running, index)) return;
+    input.has_counted_change = true;
+    state.is_described = false;
+}
+
 std::string counted_change_problem(const view_state& state, std::size_t index) {
     const auto& input = state.inputs[index];
+    if (input.has_counted_change && may_count_view_rows(state, index) &&
+        !state.definition.accepts_gaps())
+        return fmt::format(
+            "\"{}\" began as a stream and now has the updates of a table, but each record is "
+            "counted "
+            "as a row; stop its writer, delete that topic, reset the writer, and then run {}; to "
+            "keep counting records, set on_gap = \"accept\"",
+            state.topics[index], state.definition.reset_command());
     const bool is_seen = input.has_counted_change && is_watched(state, index);
     if (!is_seen && !has_reported_change(state, index)) return {};
     if (is_seen && has_row_keys(input))

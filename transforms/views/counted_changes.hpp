@@ -16,6 +16,8 @@ void collect_keys(view_state& state);
 void forget_keys(view_state& state);
 // Call it once for each record of an unwrapped stream.
 void note_record(view_state& state, std::size_t input, const sql::decoded_record& record);
+// Call it for each row or tombstone of a view that is read as part of a stream.
+void note_view_row(view_state& state, std::size_t input, const sql::decoded_record& record);
 // Empty unless the result has counted an update or missed a delete.
 std::string counted_change_problem(const view_state& state, std::size_t input);
 

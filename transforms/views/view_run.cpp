@@ -141,6 +141,9 @@ outcome view_run::take(partition_state& from, const data::topic_record& record,
     if (progress.needs_rewind) return {};
     if (may_be_change && record.offset >= from.start_offset) [[unlikely]]
         note_record(state, from.input, decoded.value);
+    if (input.is_stream && decoded.value.is_of_view && record.offset >= from.start_offset)
+        [[unlikely]]
+        note_view_row(state, from.input, decoded.value);
     if (from.deletes.whole_offset == record.offset) ++from.deletes.whole_offset;
     progress.advance(from, record.offset + 1);
     return {};

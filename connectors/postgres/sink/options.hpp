@@ -61,6 +61,9 @@ struct sink_options {
     bool writes(std::string_view topic, std::string_view column) const;
     // Whether records other than events replace the rows with their keys.
     bool replaces_rows() const;
+    bool guesses_keys() const {
+        return inserts == insert_mode::automatic && keys == key_mode::automatic;
+    }
     // Why the sink must not write to this table; empty if it may.
     std::string refusal_of(const target_name& target) const;
 };

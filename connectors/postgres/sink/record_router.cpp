@@ -84,6 +84,8 @@ database_result<void> record_router::add(const weir_record& record, std::size_t 
     }
     // A flat record can describe a delete.
     const auto keys = keys_for(input);
+    if (keys == key_mode::none && options_.guesses_keys() && (!value.is_of_view() || !key.empty()))
+        tables_.notes().note_appended(*input.feed.noted, value.is_of_view());
     const bool deletes =
         value.op() == 'd' && options_.deletes && keys != key_mode::none && keys != key_mode::kafka;
     return deletes ? add_delete(input) : add_row(input, nullptr);

@@ -314,7 +314,8 @@ database_result<void> empty_tables(sql_session& on, const sink_options& options,
 }
 
 // A reset does not update the tables that the option `table` named earlier, so their list stays.
-// An emptied copy of unwrapped rows has no definition, so only its note shows that it is one.
+// An emptied copy of unwrapped rows has no definition, so only its note shows that it is one. The
+// same holds for the table of a stream.
 std::string restore_note(const sink_options& options, const stored_table& feed,
                          const sink_state& state) {
     const auto target = options.target_of({feed.topic, feed.source.schema, feed.source.table});
@@ -322,11 +323,12 @@ std::string restore_note(const sink_options& options, const stored_table& feed,
     table_note kept;
     kept.is_reset = true;
     kept.is_unwrapped = former.is_unwrapped;
+    kept.has_stream_rows = former.has_stream_rows || former.has_appended_view;
     kept.left_tables = former.left_tables;
     kept.left_tables.erase(target.text());
     const bool is_emptied = state.tables.at(target.quoted()).is == written_table::fate::emptied;
-    if (kept.left_tables.empty() && target == feed.target && !(kept.is_unwrapped && is_emptied))
-        return {};
+    const bool tells_kind = (kept.is_unwrapped && is_emptied) || kept.has_stream_rows;
+    if (kept.left_tables.empty() && target == feed.target && !tells_kind) return {};
     std::vector<std::string> values = {options.name,      feed.topic,         feed.source.schema,
                                        feed.source.table, feed.target.schema, feed.target.table,
                                        kept.json()};

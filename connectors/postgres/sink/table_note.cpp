@@ -40,6 +40,8 @@ table_note table_note::from_json(const std::string& text) {
     out.is_reloading = from["reloading"].is_true();
     out.has_types = from["types"].is_true();
     out.is_unwrapped = from["unwrapped"].is_true();
+    out.has_stream_rows = from["stream_rows"].is_true();
+    out.has_appended_view = from["appended_view"].is_true();
     out.had_other_rows = from["other_rows"].is_true();
     out.has_skipped_truncate = from["skipped_truncate"].is_true();
     out.was_left = from["left"].is_true();
@@ -59,6 +61,8 @@ std::string table_note::json() const {
     if (!writer.empty()) out.set("writer", writer);
     if (!origin.empty()) out.set("origin", origin);
     if (is_unwrapped) out.set("unwrapped", true);
+    if (has_stream_rows) out.set("stream_rows", true);
+    if (has_appended_view) out.set("appended_view", true);
     if (is_reset) out.set("reset", true);
     if (follows_truncate) out.set("follows_truncate", true);
     if (has_several_writers) out.set("several_writers", true);
@@ -110,6 +114,13 @@ std::string skipped_data(const stored_table& feed, const table_note& note,
                " had other rows than the sink's former table; unless some are of another writer or "
                "still needed, run: DELETE FROM " +
                feed.target.quoted() + "; then " + reset;
+    if (note.has_appended_view && options.guesses_keys())
+        return table +
+               " has no key because it has had the results of a stream, so each change of " +
+               feed.topic +
+               " adds a row; to keep that, set insert.mode = \"insert\". Otherwise drop the table; "
+               "if the topic has those results too, delete it and reset its writer; then " +
+               reset;
     if (!note.difference.empty()) return note.difference + "then " + reset;
     if (note.has_missed_changes)
         return table + " lacks the changes that the sink wrote to another table meanwhile; " +

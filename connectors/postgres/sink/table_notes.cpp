@@ -164,6 +164,16 @@ database_result<void> table_notes::note_unwrapped(noted_table& table) {
     return done;
 }
 
+// A user's table without a key may be meant as a log of a view's changes. That of a stream is not.
+void table_notes::note_appended(noted_table& table, bool is_of_view) {
+    if (!is_of_view) return set(table, &table_note::has_stream_rows);
+    if (std::exchange(table.has_looked_for_stream, true)) return;
+    const auto is_stream = [&](const auto& each) {
+        return each.second.note.has_stream_rows && each.second.stored.target == table.stored.target;
+    };
+    if (std::ranges::any_of(tables_, is_stream)) set(table, &table_note::has_appended_view);
+}
+
 bool table_notes::begins_late(const stored_table& feed, const table_note& note) const {
     if (!note.is_unwrapped) return late_topics_.contains(feed.topic) && !feed.source.table.empty();
     // The usual router takes the prefix off.

@@ -27,7 +27,8 @@ struct noted_table {
     bool began_filled = false;  // it had rows before the feed was known to be a copy
     bool has_new_flaw = false;  // since the last cut
     bool has_checked_writers = false;
-    std::int64_t scan_at_ms = 0;  // for former rows
+    std::int64_t scan_at_ms = 0;         // for former rows
+    bool has_looked_for_stream = false;  // see table_notes::note_appended()
 };
 
 // The topics that a cut lists.
@@ -51,6 +52,8 @@ class table_notes {
     database_result<void> redefine(noted_table& table, const stored_table& feed);
     // The feed has its first row of a captured table that is not in an event.
     database_result<void> note_unwrapped(noted_table& table);
+    // The feed appends a plain row, because neither the options nor the table give it a key.
+    void note_appended(noted_table& table, bool is_of_view);
     // Before the sink changes the table in a transaction: notices that somebody has emptied it.
     database_result<void> check(noted_table& table);
     // The same for a few tables at a time, between transactions.
