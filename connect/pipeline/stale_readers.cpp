@@ -198,11 +198,8 @@ topic_users users_of(const component_list& all, const component& source, const s
                 fmt::format("{}.{}", table_of(keeper->kind), keeper->name);
         }
     }
-    if (const auto* writer = only_writer(all, topic)) {
-        out.has_table_writer = writer->is_stateful
-                                   ? !writer->stream.emits_once
-                                   : writer->type == "postgres" && !unwraps_rows(*writer);
-    }
+    if (const auto* writer = only_writer(all, topic))
+        out.has_captured_events = writer->type == "postgres" && !unwraps_rows(*writer);
     return out;
 }
 

@@ -40,7 +40,7 @@ struct topic_users {
     std::string view;
     std::string copy;  // the same for a Postgres sink that reads it directly
     bool has_stateful_writer = false;
-    bool has_table_writer = false;  // its only writer is a view, or a capture that writes events
+    bool has_captured_events = false;  // its only writer is a capture that does not unwrap
 };
 
 }  // namespace weir::connect::pipeline

@@ -329,13 +329,12 @@ read_result former_rows::check() {
 // Only those of a transform whose results reach a view or a Postgres sink.
 std::vector<kafka::topic_info> former_rows::partitioned_outputs() const {
     std::vector<kafka::topic_info> out;
-    const auto listing = setup_.topics->latest();
+    const auto& ask = setup_.options->feeds_a_table;
+    const auto listing = ask && ask(setup_.component->name) ? setup_.topics->latest() : nullptr;
     if (!listing) return out;
     std::ranges::copy_if(listing->topics, std::back_inserter(out), [this](const auto& each) {
         return each.partitions.size() > 1 && output_ids_.contains(each.name);
     });
-    const auto& ask = setup_.options->feeds_a_table;
-    if (!out.empty() && !(ask && ask(setup_.component->name))) out.clear();
     return out;
 }
 
@@ -353,8 +352,9 @@ read_result former_rows::find_grown_output() {
         if (!has_grown.value_or(false)) continue;
         problem_ = fmt::format(
             "the topic {} has gained partitions, so a reader that lags or starts anew may take a "
-            "row's old record for the newest; set `partitions` to the new number, stop the "
-            "transform, delete the topic, run {}, and then reset its readers",
+            "row's old record for the newest; if retention has removed records of the input, run "
+            "`weir snapshot`; then set `partitions` to the new number, stop the transform, delete "
+            "the topic, run {}, and reset its readers",
             each.name, reset_command(setup_));
         break;
     }
@@ -418,11 +418,12 @@ read_result former_rows::confirm(const std::vector<kafka::group_offset>& assigne
         return std::unexpected(may_heal("its input exists again; restarting to compare the rows"));
     for (const auto& each : assigned) {
         if (auto kept = check_offset({each.topic, each.partition}, each.offset); !kept) return kept;
-        if (!has_passed_edit()) continue;
-        const auto stamp = core::stamp_in(each.metadata);
-        if (stamp.empty() || stamp == own_stamp_) continue;
         const auto known = checked_.find({each.topic, each.partition});
-        if (known == checked_.end() || known->second.offset != each.offset)
+        if (known != checked_.end() && known->second.offset == each.offset) continue;
+        if (!needs_comparison_ && core::inputs_in(each.metadata) == core::unordered_inputs)
+            return std::unexpected(may_heal("another task has asked to compare the rows"));
+        const auto stamp = core::stamp_in(each.metadata);
+        if (has_passed_edit() && !stamp.empty() && stamp != own_stamp_)
             return std::unexpected(may_heal("a task with the former SQL was still running"));
     }
     return {};

@@ -133,7 +133,6 @@ read_result mask_watch::load(const kafka::message& next, watched_topic& into) co
     if (!committed && committed.error().code == kafka::group_denied) return {};
     if (!committed) return std::unexpected(may_heal(offsets_problem(setup_, committed.error())));
     bool is_rewound = false;
-    into.awaits_first_row = !setup_.origin.began_earlier;
     for (const auto& each : *committed) {
         const auto mark = core::read_mark(each.metadata, each.offset);
         into.fields.merge(mark.fields);
@@ -213,6 +212,7 @@ read_result mask_watch::check_row(const kafka::message& message, const record_de
     if (found == topics_.end()) {
         const std::string name(message.topic);
         found = topics_.emplace(name, watch(name, decoder)).first;
+        found->second.awaits_first_row = !setup_.origin.began_earlier;
         if (auto loaded = load(message, found->second); !loaded) return loaded;
         if (found->second.awaits_first_row) setup_.history->topic_fields[name] = no_row_yet;
     }

@@ -27,7 +27,7 @@ class mask_watch {
         bool writes_key = false;
         std::vector<pipeline::event_copy> copies = {};
         core::field_history fields = {};
-        bool awaits_first_row = false;  // the sink has written no row of it yet
+        bool awaits_first_row = false;  // until a row passes, or offsets show that one has
     };
 
     read_result check_row(const kafka::message& message, const record_decoder& decoder);

@@ -12,6 +12,15 @@ namespace {
 
 // New partitions move at least half of the keys, but many records may have the same key.
 constexpr std::int64_t telling_records = 2000;
+constexpr std::int64_t misplaced_records_max = 50;
+
+bool fits_fewer_partitions(const kafka::message& record, std::size_t partition_count) {
+    for (auto fewer = static_cast<std::size_t>(record.partition) + 1; fewer < partition_count;
+         ++fewer) {
+        if (!is_misplaced(record, fewer)) return true;
+    }
+    return false;
+}
 
 bool is_read_as_table(const pipeline::component& transform, std::string_view topic) {
     return std::ranges::any_of(transform.routes, [&](const data::stream_route& each) {
@@ -42,7 +51,7 @@ void partition_growth::note_assignment() {
 }
 
 bool partition_growth::watches(const core::partition_name& partition) const {
-    if (has_old_records_ || !partitioned_inputs_.contains(partition.first)) return false;
+    if (has_old_records() || !partitioned_inputs_.contains(partition.first)) return false;
     const auto checked = checked_counts_.find(partition);
     return checked == checked_counts_.end() || checked->second < telling_records;
 }
@@ -57,8 +66,12 @@ read_result partition_growth::check(const kafka::message& record) {
     if (auto connected = cluster.connect(); !connected) return connected;
     const auto found = has_grown(cluster, topic);
     if (!found) return std::unexpected(found.error());
-    has_old_records_ |= *found;
+    if (*found) grown_input_ = {topic.name, topic.partitions.size()};
     return {};
+}
+
+bool partition_growth::take_restart() {
+    return grown_input_ && setup_.history->grown_inputs.insert(*grown_input_).second;
 }
 
 bool partition_growth::is_change(const kafka::message& record) {
@@ -74,21 +87,26 @@ std::expected<bool, run_end> partition_growth::has_grown(cut_input& cluster,
                                                          const kafka::topic_info& topic) {
     const auto count = topic.partitions.size();
     if (count < 2) return false;
-    const auto last = std::ranges::max(topic.partitions);
-    // The last partition is a new one. If it has a misplaced key, the writer has other rules.
-    for (auto partition = last; partition >= 0; --partition) {
+    bool has_misplaced = false;
+    for (const auto partition : topic.partitions) {
         std::int64_t seen = 0;
-        bool has_misplaced = false;
+        std::int64_t misplaced = 0;
+        bool has_other_rules = false;  // such as those of PartitionRouting
         const auto visit = [&](const kafka::message& record) {
-            has_misplaced = is_misplaced(record, count) && is_change(record);
-            return !has_misplaced && ++seen < telling_records;
+            if (is_misplaced(record, count) && is_change(record)) {
+                ++misplaced;
+                has_other_rules = !fits_fewer_partitions(record, count);
+            }
+            return !has_other_rules && misplaced < misplaced_records_max &&
+                   ++seen < telling_records;
         };
         const record_range range{.from = {topic.name, partition}, .open_wait_ms = 0};
         if (auto done = scan_records(setup_, cluster, range, visit); !done)
             return std::unexpected(done.error());
-        if (has_misplaced) return partition != last;
+        if (has_other_rules) return false;
+        has_misplaced |= misplaced > 0;
     }
-    return false;
+    return has_misplaced;
 }
 
 }  // namespace weir::connect::worker

@@ -113,7 +113,7 @@ std::expected<bool, run_end> row_replay::is_table(const std::string& topic) {
     if (!found) return std::unexpected(found.error());
     if (*found) return **found;
     const auto& ask = setup_.options->users_of;
-    if (!ask || !ask(setup_.component->name, topic).has_table_writer) return false;
+    if (!ask || !ask(setup_.component->name, topic).has_captured_events) return false;
     for (const auto& each : partitions_of({topic})) {
         const auto range = offsets_of(cluster_, each);
         if (!range) return std::unexpected(range.error());

@@ -101,7 +101,7 @@ class transform_run {
         reader_.pass_ends();
         warnings_.log();
         if (auto kept = former_.watch_outputs(); !kept) return kept;
-        if (growth_.has_old_records() && reader_.is_caught_up())
+        if (growth_.has_old_records() && reader_.is_caught_up() && growth_.take_restart())
             return std::unexpected(
                 may_heal("an input has gained partitions; restarting to compare the rows"));
         const auto age = clock::now() - committed_at_;

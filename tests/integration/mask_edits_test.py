@@ -181,6 +181,21 @@ def renamed_column_stops_the_sinks(sync):
 
 
 @full_scenario
+def renamed_column_in_the_backlog_stops_a_new_sink_with_two_tasks(sync):
+    sync.source(USERS)
+    sync.weir.write(capture(sync, partitions=1))
+    sync.weir.start()
+    with sync.weir.reader(topics={TOPIC}) as reader:
+        reader.until(lambda: len(reader.of(TOPIC)) == 3, SECONDS, "the snapshot")
+        sync.source("alter table users rename email to contact")
+        sync.source("insert into users values (4, 'n', 'secret4')")
+        reader.until(lambda: len(reader.of(TOPIC)) == 4, SECONDS, "the change")
+    sync.reload(capture(sync, partitions=1) + component("sink", "lines", {
+        "from": [TOPIC], "smt": [UNWRAP, mask()], "path": str(output(sync)), "tasks": 2}, "file"))
+    wait_for(lambda: 'new field \\"contact' in sync.weir.page("/health"), SECONDS, "the problem")
+
+
+@full_scenario
 def omitted_toast_value_is_still_known(sync):
     writer = capture(sync, toast="omit", partitions=1)
     start(sync, writer + sinks(sync, TOPIC, mask()))

@@ -47,7 +47,7 @@ bool may_count_view_rows(const view_state& state, std::size_t index) {
     const auto& input = state.inputs[index];
     const auto* running = state.context.running;
     return input.is_stream && !input.is_log && !input.is_unwrapped && running != nullptr &&
-           running->inputs[index].needs_history;
+           running->inputs[index].feeds_state;
 }
 
 bool needs_keys(const view_state& state, std::size_t index) {

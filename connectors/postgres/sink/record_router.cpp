@@ -84,8 +84,13 @@ database_result<void> record_router::add(const weir_record& record, std::size_t 
     }
     // A flat record can describe a delete.
     const auto keys = keys_for(input);
-    if (keys == key_mode::none && options_.guesses_keys() && (!value.is_of_view() || !key.empty()))
-        tables_.notes().note_appended(*input.feed.noted, value.is_of_view());
+    if (keys == key_mode::none && options_.guesses_keys()) {
+        if (!input.feed.table->writer) {
+            tables_.notes().set(*input.feed.noted, &table_note::has_stream_rows);
+        } else if (value.is_of_view() && !key.empty()) {
+            tables_.notes().note_appended_view(*input.feed.noted);
+        }
+    }
     const bool deletes =
         value.op() == 'd' && options_.deletes && keys != key_mode::none && keys != key_mode::kafka;
     return deletes ? add_delete(input) : add_row(input, nullptr);

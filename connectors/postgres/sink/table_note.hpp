@@ -42,8 +42,8 @@ struct table_note {
     std::string difference = {};   // see table_notes::note_difference()
     std::string former_sink = {};  // the former rows are of this sink, not of a topic in `from`
     std::optional<writer_times> other_writers = {};
-    bool has_stream_rows = false;    // the feed has appended rows that are not a view's
-    bool has_appended_view = false;  // then it has appended a view's rows, for lack of a key
+    bool has_stream_rows = false;    // the sink has made the table for them, without a key
+    bool has_appended_view = false;  // the feed has added a view's rows to such a table
 
     static table_note from_json(const std::string& text);
     std::string json() const;

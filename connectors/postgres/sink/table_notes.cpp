@@ -164,9 +164,8 @@ database_result<void> table_notes::note_unwrapped(noted_table& table) {
     return done;
 }
 
-// A user's table without a key may be meant as a log of a view's changes. That of a stream is not.
-void table_notes::note_appended(noted_table& table, bool is_of_view) {
-    if (!is_of_view) return set(table, &table_note::has_stream_rows);
+// A user may mean a table without a key as a log of changes, so only the sink's own tables count.
+void table_notes::note_appended_view(noted_table& table) {
     if (std::exchange(table.has_looked_for_stream, true)) return;
     const auto is_stream = [&](const auto& each) {
         return each.second.note.has_stream_rows && each.second.stored.target == table.stored.target;

@@ -28,7 +28,7 @@ struct noted_table {
     bool has_new_flaw = false;  // since the last cut
     bool has_checked_writers = false;
     std::int64_t scan_at_ms = 0;         // for former rows
-    bool has_looked_for_stream = false;  // see table_notes::note_appended()
+    bool has_looked_for_stream = false;  // see table_notes::note_appended_view()
 };
 
 // The topics that a cut lists.
@@ -52,8 +52,8 @@ class table_notes {
     database_result<void> redefine(noted_table& table, const stored_table& feed);
     // The feed has its first row of a captured table that is not in an event.
     database_result<void> note_unwrapped(noted_table& table);
-    // The feed appends a plain row, because neither the options nor the table give it a key.
-    void note_appended(noted_table& table, bool is_of_view);
+    // The feed appends a view's row, because neither the options nor the table give it a key.
+    void note_appended_view(noted_table& table);
     // Before the sink changes the table in a transaction: notices that somebody has emptied it.
     database_result<void> check(noted_table& table);
     // The same for a few tables at a time, between transactions.
