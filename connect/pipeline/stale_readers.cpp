@@ -78,15 +78,27 @@ bool keeps_rows(const component& reader) {
     return reader.is_stateful || (reader.kind == component_kind::sink && reader.type == "postgres");
 }
 
+// Whether `AS _topic` may be what writes this input, because no component names it.
+bool may_be_computed(const component_list& all, const std::string& input) {
+    const auto names_it = [&](const std::string& output) {
+        return !output.starts_with('*') && patterns_meet(output, input);
+    };
+    return std::ranges::none_of(all, [&](const component* each) {
+        return std::ranges::any_of(output_patterns(*each), names_it);
+    });
+}
+
 // The first view or copy that the records of this input reach; null if there is none.
 const component* find_keeper(const component_list& all, const component& reader,
                              const std::string& input, std::set<std::string>& seen) {
     if (keeps_rows(reader)) return &reader;
     for (const auto& route : reader.routes) {
-        if (route.from != input || route.to.empty() || !seen.insert(route.to).second) continue;
+        if (route.from != input || !seen.insert(route.to).second) continue;
         for (const auto* next : all) {
             for (const auto& each : next->from) {
-                if (!reads(*next, each, route.to)) continue;
+                const bool is_read =
+                    route.to.empty() ? may_be_computed(all, each) : reads(*next, each, route.to);
+                if (!is_read) continue;
                 if (const auto* found = find_keeper(all, *next, each, seen)) return found;
             }
         }

@@ -14,6 +14,7 @@
 #include "connect/worker/sink_reader.hpp"
 #include "connect/worker/topic_patterns.hpp"
 #include "connect/worker/topic_watch.hpp"
+#include "connect/worker/unwrapped_remains.hpp"
 #include "connect/worker/view_remains.hpp"
 #include "connect/worker/view_state.hpp"
 
@@ -320,8 +321,9 @@ read_result former_rows::check() {
     auto done = find_view_rows();
     if (done && problem_.empty() && history_ != core::sql_history::same)
         done = compare_rows(*offsets);
-    is_mixed_ = !problem_.empty();
-    if (done && !is_mixed_) done = find_grown_output();
+    // That stamp would look like an edit, which leaves the results of unwrapped rows alone.
+    is_mixed_ = !problem_.empty() && !needs_comparison_;
+    if (done && problem_.empty()) done = find_grown_output();
     if (!problem_.empty()) base::log_warn("{}: {}", task_name(setup_), problem_);
     return done;
 }
@@ -374,6 +376,15 @@ read_result former_rows::find_view_rows() {
     return {};
 }
 
+read_result former_rows::check_unwrapped_input() {
+    auto found = find_unwrapped_remains(setup_);
+    if (!found) return is_lasting(found.error()) ? read_result() : std::unexpected(found.error());
+    awaits_input_ |= found->awaits_input;
+    problem_ = std::move(found->problem);
+    needs_comparison_ = !problem_.empty();
+    return {};
+}
+
 read_result former_rows::compare_rows(const offset_list& offsets) {
     const bool is_edited = history_ == core::sql_history::edited;
     const auto& own = *setup_.component;
@@ -394,7 +405,7 @@ read_result former_rows::compare_rows(const offset_list& offsets) {
     auto done = replay.open();
     if (done && !replay.has_tables()) {
         awaits_input_ = replay.lacks_input().value_or(false);
-        return {};
+        return is_edited ? read_result() : check_unwrapped_input();
     }
     if (done) done = replay.compare(skips_input ? std::nullopt : std::optional(consumed));
     if (done) {

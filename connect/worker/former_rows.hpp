@@ -43,6 +43,7 @@ class former_rows {
     read_result find_view_rows();
     std::vector<kafka::topic_info> partitioned_outputs() const;
     read_result find_grown_output();
+    read_result check_unwrapped_input();
     read_result compare_rows(const std::vector<kafka::group_offset>& offsets);
     std::string find_deleted_output(const topic_ids& now);
 

@@ -61,6 +61,11 @@ def run_in_target(site, sink, found):
     restart(site, sink)
 
 
+def drop_and_reset(site, sink, found):
+    site.server.sql(f"drop table {found[1]}", sink.target(site))
+    site.referee.plans.reset(sink)
+
+
 def drop_slot(site, source, found):
     site.sql(f"select pg_drop_replication_slot('{found[1] or found[2]}')")
     restart(site, source)
@@ -97,6 +102,7 @@ REMEDIES = (
     (r"change the mask or filter|hide its new name too", change_mask),
     (r"weir snapshot.*then run `weir reset ([\w-]+)", snapshot_and_reset),
     (r'weir snapshot.*then set on_gap = "(accept)"', snapshot_and_accept),
+    (r"table (\S+) has no unique.*another sink has made the table, drop it", drop_and_reset),
     (r"(DELETE FROM|ALTER TABLE) [^;]+;", run_in_target),
     (r"pg_drop_replication_slot\('(\w+)'\)|slot \"(\w+)\".*drop that slot", drop_slot),
     (r'on_gap = "(resnapshot|accept)"', set_on_gap),
@@ -113,12 +119,12 @@ def remedy_for(site, component, message):
     edit, then the remedy that the message names first."""
     named = [(action, found) for pattern, action in REMEDIES
              if (found := re.search(pattern, message))
-             and (action is not set_was or former_name(site, component))]
+             and (action not in (set_was, drop_and_reset) or former_name(site, component))]
     named.sort(key=lambda each: (each[0] is not set_was, each[1].start()))
     is_edited = component.accepted and component.accepted[-1] != component.definition
     may_undo = site.referee.plans.is_refusal(message) or re.search("undo|result needs", message)
     if is_edited and may_undo:
         named.insert(int(bool(named) and named[0][0] is set_was), (undo, None))
     if "reset" in site.traits:
-        named.sort(key=lambda each: each[0] not in (snapshot_and_reset, reset))
+        named.sort(key=lambda each: each[0] not in (snapshot_and_reset, drop_and_reset, reset))
     return named[0] if named else None

@@ -181,7 +181,7 @@ def renamed_column_stops_the_sinks(sync):
 
 
 @full_scenario
-def renamed_column_in_the_backlog_stops_a_new_sink_with_two_tasks(sync):
+def rename_in_the_backlog_stops_two_new_tasks(sync):
     sync.source(USERS)
     sync.weir.write(capture(sync, partitions=1))
     sync.weir.start()
@@ -191,7 +191,8 @@ def renamed_column_in_the_backlog_stops_a_new_sink_with_two_tasks(sync):
         sync.source("insert into users values (4, 'n', 'secret4')")
         reader.until(lambda: len(reader.of(TOPIC)) == 4, SECONDS, "the change")
     sync.reload(capture(sync, partitions=1) + component("sink", "lines", {
-        "from": [TOPIC], "smt": [UNWRAP, mask()], "path": str(output(sync)), "tasks": 2}, "file"))
+        "from": [TOPIC], "smt": [UNWRAP, mask()], "tasks": 2,
+        "path": str(output(sync)) + "-{topic}-{partition}-{offset}"}, "file"))
     wait_for(lambda: 'new field \\"contact' in sync.weir.page("/health"), SECONDS, "the problem")
 
 

@@ -371,6 +371,48 @@ def output_has_gained_partitions(views):
     views.until(lambda: not views.problems(view), "no problem")
 
 
+def copy_of_some(views, sql, **options):
+    """Returns the transform, whose output a Postgres sink upserts."""
+    view = View("some", "id", sql, **options)
+    views.more = view.text() + views.sink("copy", {
+        "from": ["some"], "insert.mode": "upsert", "primary.key.mode": "record_key"})
+    views.source(ITEMS)
+    views.run()
+    views.expect('select count(*) from "some"', 9)
+    return view
+
+
+@full_scenario
+def computed_topic_keeps_rows_after_a_new_snapshot(views):
+    views.capture = {"partitions": 3}
+    view = copy_of_some(views, "select id, n, 'some' as _topic from items")
+    with stopped(views, "shop"):
+        views.source("delete from items where id = 3")
+        reset(views, "shop")
+    views.blocked(view, "deleted rows may stay in the output")
+
+
+@full_scenario
+def unwrapped_input_is_created_again(views):
+    views.capture = {"smt": [{"type": "ExtractNewRecordState"}]}
+    view = copy_of_some(views, "select id, n from items")
+    with stopped(views, "shop"):
+        views.source("delete from items where id = 3")
+        views.admin.delete_topics(["items"])["items"].result()
+        reset(views, "shop")
+    for row in (10, 11):
+        views.blocked(view, 'from before "items" was created.*weir reset some')
+        views.source(f"insert into items values ({row})")
+        views.expect('select max(id) from "some"', row)
+        views.crash_weir()
+    with stopped(views, "some"):
+        views.admin.delete_topics(["some"])["some"].result()
+        reset(views, "some")
+    reset(views, "copy")
+    views.expect('select count(*), max(id) from "some"', (10, 11))
+    views.until(lambda: not views.problems(view), "no problem")
+
+
 def raise_limit_after_a_large_row(views, sql):
     views.source(ITEMS)
     views.run()

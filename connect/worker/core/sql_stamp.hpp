@@ -21,7 +21,7 @@ std::string_view stamp_in(std::string_view metadata);
 
 // The output may have rows of another writer or of a deleted input.
 inline constexpr std::string_view unknown_inputs = "inputs=0";
-// Records may have been taken out of order. One partition with this word causes a comparison.
+// The output may have outdated rows. One partition with this word causes a comparison.
 inline constexpr std::string_view unordered_inputs = "inputs=1";
 // The word that identifies the input topics; empty if the metadata has none.
 std::string_view inputs_in(std::string_view metadata);

@@ -127,7 +127,8 @@ std::string changed_key_advice(const target_table& table, const table_use& use,
     if (options.evolution == evolution_mode::none || options.evolution == evolution_mode::tables)
         return " If only earlier records have that key, delete the topic, and reset its source and "
                "then this sink.";
-    return " If the key has changed in the source, run `weir reset " + options.name + "` instead.";
+    return " If the key has changed in the source, run `weir reset " + options.name +
+           "` instead. If another sink has made the table, drop it first.";
 }
 
 }  // namespace

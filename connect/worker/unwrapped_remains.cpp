@@ -1,0 +1,84 @@
+#include "connect/worker/unwrapped_remains.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "connect/data/column_types.hpp"
+#include "connect/pipeline/topic_pattern.hpp"
+#include "connect/worker/partition_records.hpp"
+#include "connect/worker/view_state.hpp"
+
+namespace weir::connect::worker {
+namespace {
+
+struct topic_start {
+    bool exists = false;
+    std::int64_t time_ms = INT64_MAX;  // of its oldest record, if it has one
+    bool is_whole_table = true;        // each partition begins at offset 0, with a captured row
+};
+
+bool is_captured_row(const kafka::message& record) {
+    return record.key && std::ranges::any_of(record.headers(), [](const auto& each) {
+               return each.key == data::types_header && each.value &&
+                      data::role_in(base::as_text(*each.value)) == data::record_role::captured;
+           });
+}
+
+std::expected<topic_start, run_end> read_start(const task_setup& setup, cut_input& cluster,
+                                               const std::vector<kafka::topic_info>& topics,
+                                               const std::string& name) {
+    const auto topic = std::ranges::find(topics, name, &kafka::topic_info::name);
+    topic_start out{.exists = topic != topics.end()};
+    if (!out.exists) return out;
+    const auto visit = [&](const kafka::message& record) {
+        out.time_ms = std::min(out.time_ms, record.timestamp_ms);
+        out.is_whole_table &= record.offset == 0 && is_captured_row(record);
+        return false;
+    };
+    for (const auto each : topic->partitions) {
+        if (auto done = scan_records(setup, cluster, {{name, each}}, visit); !done)
+            return std::unexpected(done.error());
+    }
+    return out;
+}
+
+// A result has the time of its record, so in such an output none is older than the input.
+bool has_one_origin(const task_setup& setup, const data::stream_route& route) {
+    const auto& transform = *setup.component;
+    return !route.is_log && !route.to.empty() && !pipeline::has_wildcard(route.from) &&
+           std::ranges::count(transform.routes, route.to, &data::stream_route::to) == 1 &&
+           std::ranges::count(shared_outputs_of(setup), route.to) == 0 &&
+           !transform.stream.sql.contains("_timestamp");
+}
+
+}  // namespace
+
+std::expected<unwrapped_remains, run_end> find_unwrapped_remains(const task_setup& setup) {
+    unwrapped_remains out;
+    const auto& feeds_a_table = setup.options->feeds_a_table;
+    if (!feeds_a_table || !feeds_a_table(setup.component->name)) return out;
+    cut_input cluster(setup, {});
+    if (auto connected = cluster.connect(); !connected) return std::unexpected(connected.error());
+    const auto topics = cluster.list_topics();
+    if (!topics) return std::unexpected(may_heal("the cluster does not list its topics"));
+    for (const auto& route : setup.component->routes) {
+        if (!has_one_origin(setup, route)) continue;
+        const auto output = read_start(setup, cluster, *topics, route.to);
+        if (!output) return std::unexpected(output.error());
+        if (output->time_ms == INT64_MAX) continue;
+        const auto input = read_start(setup, cluster, *topics, route.from);
+        if (!input) return std::unexpected(input.error());
+        out.awaits_input |= !input->exists;
+        if (input->time_ms == INT64_MAX || !input->is_whole_table) continue;
+        if (output->time_ms >= input->time_ms) continue;
+        out.problem = fmt::format(
+            "the output has results from before \"{}\" was created, so its readers may keep rows "
+            "that the table lacks; stop the transform, delete the topic {}, run {}, and then reset "
+            "its readers",
+            route.from, route.to, reset_command(setup));
+    }
+    return out;
+}
+
+}  // namespace weir::connect::worker
