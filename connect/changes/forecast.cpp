@@ -130,7 +130,7 @@ void add_unchanged_data(const component& before, const component& now, component
                   "what it has written so far keeps the values that `smt` now hides",
                   "delete that output, and then " + reset_command(now)});
     }
-    if (now.kind == component_kind::sink) add_revealed_fields(before, now, into);
+    add_revealed_fields(before, now, into);
     if (now.kind == component_kind::source && now.type != "postgres" && before.topic != now.topic) {
         into.add({effect_kind::loss,
                   fmt::format("the readers of {} do not get the records that it has written to {}",
@@ -247,6 +247,11 @@ void forecast_reader(const component_edit& edit, component_plan& into) {
                               now.group, before->group),
                   "first copy those offsets with kafka-consumer-groups.sh"});
     }
+    if (has_other_group && !decides_itself && unread > 0) {
+        into.add({effect_kind::leftover,
+                  "what it has written stays, so the results of a stream are there twice",
+                  "first copy the offsets of " + before->group + " with kafka-consumer-groups.sh"});
+    }
     if (into.outcome == action::restarted && (unread == 0 || decides_itself)) return;
     if (into.outcome == action::restarted) into.outcome = action::reloaded;
     into.records = unread + size->backlog;
@@ -271,8 +276,9 @@ void forecast_view(const component_edit& edit, component_plan& into) {
                   "if its input is a table, all rows that its SQL does not compute from the input "
                   "are deleted; earlier results stay if the input is a stream, the SQL reads _op, "
                   "or another component writes the output; readers then get those results twice",
-                  "reset the views and Postgres sinks that read the output too, if retention has "
-                  "removed records of it, or if they must not count results twice"});
+                  "to have each result once, first stop the transform and delete its output, and "
+                  "afterwards reset its readers; also reset them if retention has removed records "
+                  "of the output"});
     }
     if (!to.component().is_stateful) return;
     if (!found->missing_inputs.empty()) {
@@ -287,7 +293,8 @@ void forecast_view(const component_edit& edit, component_plan& into) {
         if (change.keeps_closed_windows)
             into.add({effect_kind::leftover,
                       "windows that have closed are not computed again, so they keep the results "
-                      "of former SQL, and an output that was not written then lacks them",
+                      "of former SQL, edited windows may overlap them, and an output that was not "
+                      "written then lacks them",
                       "to compute them from the events that the input still has, afterwards " +
                           reset_command(to.component()) +
                           "; if its results are a stream, set another `to` first"});

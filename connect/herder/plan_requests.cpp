@@ -42,7 +42,9 @@ void suggest_was(const std::vector<local_ptr>& removed, const pipeline::componen
         };
         if (!std::ranges::all_of(pipeline::changed_keys(former, added), is_name)) continue;
         into.add({effect_kind::loss,
-                  fmt::format("it has the options of {}, but not its state", each->key()),
+                  fmt::format("it has the options of {}, but not its state, so it may write the "
+                              "same records again",
+                              each->key()),
                   fmt::format("if it is renamed, set was = \"{}\"", former.state_name())});
     }
 }

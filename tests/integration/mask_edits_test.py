@@ -262,6 +262,21 @@ def sink_that_returns_with_a_typo_is_refused(sync):
 
 
 @full_scenario
+def mask_that_fails_on_a_tombstone_names_the_predicate(sync):
+    def text(step):
+        return with_sql(sync, "name, email") + sync.sink("copy", {
+            "from": ["out"], "table": "users", "smt": [step]})
+    sync.source(USERS)
+    sync.weir.write(text(mask()))
+    sync.weir.start()
+    sync.expect("select id from users", 1, 2, 3)
+    sync.source("delete from users where id = 1")
+    problem(sync, "copy", "found: null.*negated RecordIsTombstone")
+    sync.reload(text(mask() | {"predicate": {"type": "RecordIsTombstone"}, "negate": True}))
+    sync.expect("select id, email from users", (2, "hidden"), (3, "hidden"))
+
+
+@full_scenario
 def reset_of_a_refused_sink_keeps_its_rows(sync):
     start(sync, capture(sync) + sinks(sync, TOPIC, mask()))
     sync.reload(capture(sync) + sinks(sync, TOPIC, mask("emial")))

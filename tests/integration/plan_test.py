@@ -447,7 +447,9 @@ def plans_name_what_other_topics_groups_and_masks_do(site):
         site.weir.write(log_copy(**options))
         site.weir.reload()
         assert text in effects(plan(site, log_copy(), 3), "archive", "leftover")
-    assert actions(plan(site, log_copy(group="other"), 3))["archive"] == "reloaded"
+    found = plan(site, log_copy(group="other"), 3)
+    assert actions(found)["archive"] == "reloaded"
+    assert "there twice" in effects(found, "archive", "leftover")
     site.weir.reload()
     archives(site, 1, 2, 1, 2)
     assert "so it writes again" in effects(plan(site, log_copy(), 3), "archive", "load")

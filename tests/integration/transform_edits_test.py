@@ -413,6 +413,25 @@ def unwrapped_input_is_created_again(views):
     views.until(lambda: not views.problems(view), "no problem")
 
 
+@full_scenario
+def remedy_of_a_reset_over_a_stream_counts_each_event_once(views):
+    views.run()
+    views.create("clicks")
+    total = views.add("total", "_key", "select count(*) as n from clean")
+    views.more = View("clean", None, "select id from clicks").text()
+    views.run()
+    views.send("clicks", {"id": 1}, {"id": 2}, counts=False)
+    views.shows(total, [{"n": 2}])
+    planned = weir("reset", "clean", "--file", views.weir.file).stdout
+    assert "delete its output, and afterwards reset its readers" in planned, planned
+    with stopped(views, "clean"):
+        views.admin.delete_topics(["clean"])["clean"].result()
+        reset(views, "clean")
+    reset(views, "total")
+    views.send("clicks", {"id": 3}, counts=False)
+    views.shows(total, [{"n": 3}])
+
+
 def raise_limit_after_a_large_row(views, sql):
     views.source(ITEMS)
     views.run()
