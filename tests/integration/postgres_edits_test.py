@@ -374,6 +374,21 @@ def exact_format_repairs_what_a_publication_has_left_out(sync):
 
 
 @full_scenario
+def wider_publication_is_back_filled(sync):
+    def using(name):
+        return PLAIN | {"publication": {"mode": "existing", "name": name}}
+    sync.source(TABLES + """update items set n = 7;
+        create publication narrow for table items (id) where (id > 2), other;
+        create publication wide for table items, other""")
+    sync.start(EVOLVING, using("narrow"))
+    sync.source("insert into items values (0, 7), (4, 7)")
+    sync.expect("select id from items where id = 4", 4)
+    assert "public.items" in effects(sync, sync.components(EVOLVING, using("wide")))["shop"]
+    edit(sync, using("wide"), EVOLVING)
+    sync.expect("select id, n from items", *((each, 7) for each in range(5)))
+
+
+@full_scenario
 def another_salt_is_a_problem(sync):
     hashed = PLAIN | {"columns.hash": ["public.items.n"]}
     start_rows(sync, hashed | {"columns.hash_salt": "first"}, {})

@@ -7,6 +7,7 @@
 #include "connectors/postgres/database/failure.hpp"
 #include "connectors/postgres/source/events/record_names.hpp"
 #include "connectors/postgres/source/option_edits.hpp"
+#include "connectors/postgres/source/publication/handover.hpp"
 #include "connectors/postgres/source/publication/publication_plan.hpp"
 #include "connectors/postgres/source/removal.hpp"
 #include "connectors/postgres/source/slot/statements.hpp"
@@ -366,10 +367,18 @@ class source_forecast {
     std::set<std::string> owed_names() {
         if (!stored_.tables) return {};
         if (stored_.log) pass_gap(*stored_.log, opened_, *stored_.tables);
-        // The hand-over to another publication keeps the known tables as they are.
+        // The hand-over to another publication keeps the known tables that it publishes alike.
         if (opened_.is_former) {
-            for (auto& each : stored_.tables->tables)
-                each.id = 0;
+            const auto republished = find_republished(*opened_.catalogue, opened_.at.publication,
+                                                      settings_.publication.name)
+                                         .value_or(std::set<std::string>());
+            for (auto& each : stored_.tables->tables) {
+                if (republished.contains(each.name)) {
+                    each.since = published_otherwise;
+                } else {
+                    each.id = 0;
+                }
+            }
         }
         return find_owed_rows(settings_, opened_, stored_.tables, {},
                               overdue_tables(settings_, stored_.earlier))

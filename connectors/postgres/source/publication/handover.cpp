@@ -92,17 +92,34 @@ database_result<std::optional<lsn>> place_behind(sql_session& on, const publicat
     return place->log_position("wal_now");
 }
 
+database_result<std::set<std::string>> find_republished(sql_session& on, const std::string& former,
+                                                        const std::string& now) {
+    // Postgres 15 has added the row filter and the columns to this view.
+    const auto got = on.query(
+        "SELECT schemaname || '.' || tablename AS name FROM pg_publication_tables t "
+        "WHERE pubname IN ($1, $2) GROUP BY 1 HAVING count(DISTINCT to_jsonb(t) - 'pubname') > 1",
+        {former, now});
+    if (!got) return std::unexpected(got.error());
+    std::set<std::string> out;
+    for (const auto& row : *got)
+        out.insert(row.string("name"));
+    return out;
+}
+
 database_result<void> hand_over(sql_session& on, const std::string& former, const std::string& now,
                                 known_tables& tables) {
     const auto before = read_published(on, former);
     if (!before) return std::unexpected(before.error());
     const auto after = read_published(on, now);
     if (!after) return std::unexpected(after.error());
+    const auto republished = find_republished(on, former, now);
+    if (!republished) return std::unexpected(republished.error());
     for (auto& each : tables.tables) {
         const auto* was = find(*before, each.id);
         const auto* is = find(*after, each.id);
         if (was == nullptr || is == nullptr || was->published_since != each.since) continue;
-        if (each.since != 0) each.since = is->published_since;
+        if (each.since == 0) continue;
+        each.since = republished->contains(each.name) ? published_otherwise : is->published_since;
     }
     std::ranges::sort(tables.tables);
     return {};

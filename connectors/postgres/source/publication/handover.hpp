@@ -5,6 +5,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 
 #include "connectors/postgres/database/catalogue.hpp"
@@ -33,6 +34,12 @@ database_result<bool> may_be_newer(sql_session& on, const publication_facts& now
 
 // Where all transactions that began before `now` was made are over; none: one is not.
 database_result<std::optional<lsn>> place_behind(sql_session& on, const publication_facts& now);
+
+// A known_table::since that no publication has, so that the table is read again.
+inline constexpr std::uint32_t published_otherwise = 2;
+// The tables that have another row filter or column list in the new publication.
+database_result<std::set<std::string>> find_republished(sql_session& on, const std::string& former,
+                                                        const std::string& now);
 
 // What was published by the former publication up to now, and is by `now`, was so all the time.
 database_result<void> hand_over(sql_session& on, const std::string& former, const std::string& now,
