@@ -249,7 +249,7 @@ void forecast_reader(const component_edit& edit, component_plan& into) {
     }
     if (has_other_group && !decides_itself && unread > 0) {
         into.add({effect_kind::leftover,
-                  "what it has written stays, so the results of a stream are there twice",
+                  "what it has written stays, so the results of a stream are duplicated",
                   "first copy the offsets of " + before->group + " with kafka-consumer-groups.sh"});
     }
     if (into.outcome == action::restarted && (unread == 0 || decides_itself)) return;
@@ -272,13 +272,15 @@ void forecast_view(const component_edit& edit, component_plan& into) {
         into.add({effect_kind::loss,
                   "it discards the state of its former SQL, and deletes the rows in its output"});
     } else {
-        into.add({effect_kind::leftover,
-                  "if its input is a table, all rows that its SQL does not compute from the input "
-                  "are deleted; earlier results stay if the input is a stream, the SQL reads _op, "
-                  "or another component writes the output; readers then get those results twice",
-                  "to have each result once, first stop the transform and delete its output, and "
-                  "afterwards reset its readers; also reset them if retention has removed records "
-                  "of the output"});
+        into.add(
+            {effect_kind::leftover,
+             "if its input is a table, all rows that its SQL does not compute from the input "
+             "are deleted; earlier results stay if the input is a stream, the SQL reads _op, "
+             "or another component writes the output; readers then get those results twice",
+             "to have each result once, first stop the transform and delete its output, and "
+             "afterwards reset its readers; if another component writes the output, set "
+             "another `to` instead. Also reset the readers if retention has removed records of "
+             "the output"});
     }
     if (!to.component().is_stateful) return;
     if (!found->missing_inputs.empty()) {

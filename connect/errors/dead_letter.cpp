@@ -114,7 +114,8 @@ std::size_t size_of(const kafka::record& what) {
 std::string place_and_reason(const origin& from, const failure& why) {
     auto reason = why.reason;
     // The reason itself must stay that of Kafka's transforms, because dead letters carry it.
-    if (why.at == stage::transformation && reason.ends_with("], found: null"))
+    if (why.at == stage::transformation && !why.class_name.ends_with("$Key") &&
+        reason.ends_with("], found: null"))
         reason += "; to let deletes pass, give the step a negated RecordIsTombstone predicate";
     if (from.offset < 0) return fmt::format("{}: {}: {}", from.topic, stage_name(why.at), reason);
     return fmt::format("{}-{}@{}: {}: {}", from.topic, from.partition, from.offset,

@@ -142,16 +142,6 @@ struct topic_field {
     bool operator==(const topic_field&) const = default;
 };
 
-bool mentions(std::string_view sql, std::string_view name) {
-    const auto is_letter = [&](std::size_t at) {
-        return at < sql.size() && (base::is_alphanumeric(sql[at]) || sql[at] == '_');
-    };
-    for (auto at = sql.find(name); at != sql.npos; at = sql.find(name, at + 1)) {
-        if ((at == 0 || !is_letter(at - 1)) && !is_letter(at + name.size())) return true;
-    }
-    return false;
-}
-
 // With input = "text", the column `message` has the whole record. That is normal for a log, so only
 // an edit that adds this column is refused.
 bool returns_text(const component& writer) {
@@ -240,6 +230,16 @@ std::vector<exposed_column> check_aliases(const component_list& all, const compo
 }
 
 }  // namespace
+
+bool mentions(std::string_view sql, std::string_view name) {
+    const auto is_letter = [&](std::size_t at) {
+        return at < sql.size() && (base::is_alphanumeric(sql[at]) || sql[at] == '_');
+    };
+    for (auto at = sql.find(name); at != sql.npos; at = sql.find(name, at + 1)) {
+        if ((at == 0 || !is_letter(at - 1)) && !is_letter(at + name.size())) return true;
+    }
+    return false;
+}
 
 std::vector<std::string> list_aliases(const component& writer) {
     std::set<std::string> out;

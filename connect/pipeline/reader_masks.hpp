@@ -6,6 +6,9 @@
 
 namespace weir::connect::pipeline {
 
+// Whether the SQL has the name as a whole word.
+bool mentions(std::string_view sql, std::string_view name);
+
 // The topics that its definition names, unless it is a Postgres source.
 std::vector<former_topic> named_outputs(const component& writer);
 

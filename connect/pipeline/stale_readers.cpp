@@ -78,7 +78,7 @@ bool keeps_rows(const component& reader) {
     return reader.is_stateful || (reader.kind == component_kind::sink && reader.type == "postgres");
 }
 
-// Whether `AS _topic` may be what writes this input, because no component names it.
+// True if no component names this topic as its output, so `AS _topic` may write it.
 bool may_be_computed(const component_list& all, const std::string& input) {
     const auto names_it = [&](const std::string& output) {
         return !output.starts_with('*') && patterns_meet(output, input);

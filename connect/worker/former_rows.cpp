@@ -106,8 +106,18 @@ read_result add_input_ids(const task_setup& setup, topic_ids& known) {
     return {};
 }
 
-std::string word_of_inputs(const topic_ids& inputs) {
-    const auto ids = fmt::to_string(fmt::join(std::views::values(inputs), ","));
+// They change while edited SQL reads those topics, which the stamps of the inputs do not show.
+std::string offsets_of_former_inputs(const task_setup& setup, const offset_list& offsets) {
+    std::set<std::string> out;
+    for (const auto& each : offsets) {
+        if (!core::stamp_in(each.metadata).empty() && !is_subscribed(each.topic, *setup.component))
+            out.insert(fmt::format(" {}-{}@{}", each.topic, each.partition, each.offset));
+    }
+    return fmt::to_string(fmt::join(out, ""));
+}
+
+std::string word_of_inputs(const topic_ids& inputs, const std::string& former_offsets) {
+    const auto ids = fmt::to_string(fmt::join(std::views::values(inputs), ",")) + former_offsets;
     return fmt::format("inputs={:08x}", base::crc32c(base::as_bytes(ids)));
 }
 
@@ -243,7 +253,7 @@ read_result former_rows::note_outputs() {
 
 read_result former_rows::note_inputs() {
     if (auto added = add_input_ids(setup_, input_ids_); !added) return added;
-    inputs_word_ = word_of_inputs(input_ids_);
+    inputs_word_ = word_of_inputs(input_ids_, former_offsets_);
     return {};
 }
 
@@ -307,13 +317,14 @@ read_result former_rows::check() {
     } else if (history_ == core::sql_history::same) {
         history_ = core::sql_history::unstarted;
     }
+    former_offsets_ = offsets_of_former_inputs(setup_, *offsets);
     if (auto noted = note_inputs(); !noted) return noted;
     const bool is_unordered = has_inputs_word(*offsets, core::unordered_inputs);
     if (history_ == core::sql_history::same &&
         (is_unordered || has_other_inputs(*offsets, inputs_word_))) {
         history_ = core::sql_history::unstarted;
-        only_surplus_counts_ =
-            !asks_for_comparison(*offsets) || core::may_be_volatile(setup_.component->stream.sql);
+        const bool is_full = asks_for_comparison(*offsets) || !former_offsets_.empty();
+        only_surplus_counts_ = !is_full || core::may_be_volatile(setup_.component->stream.sql);
     }
     ask_at_ms_ = base::steady_ms() + id_check_interval_ms;
     for (const auto& each : *offsets)
@@ -321,7 +332,7 @@ read_result former_rows::check() {
     auto done = find_view_rows();
     if (done && problem_.empty() && history_ != core::sql_history::same)
         done = compare_rows(*offsets);
-    // That stamp would look like an edit, which leaves the results of unwrapped rows alone.
+    // Results of unwrapped rows are not marked as mixed, because that would look like an edit.
     is_mixed_ = !problem_.empty() && !needs_comparison_;
     if (done && problem_.empty()) done = find_grown_output();
     if (!problem_.empty()) base::log_warn("{}: {}", task_name(setup_), problem_);
@@ -405,7 +416,8 @@ read_result former_rows::compare_rows(const offset_list& offsets) {
     auto done = replay.open();
     if (done && !replay.has_tables()) {
         awaits_input_ = replay.lacks_input().value_or(false);
-        return is_edited ? read_result() : check_unwrapped_input();
+        const bool was_found = has_inputs_word(offsets, core::unordered_inputs);
+        return is_edited && !was_found ? read_result() : check_unwrapped_input();
     }
     if (done) done = replay.compare(skips_input ? std::nullopt : std::optional(consumed));
     if (done) {
@@ -424,15 +436,15 @@ read_result former_rows::compare_rows(const offset_list& offsets) {
     return {};
 }
 
-read_result former_rows::confirm(const std::vector<kafka::group_offset>& assigned) const {
+read_result former_rows::confirm(const std::vector<kafka::group_offset>& assigned) {
     if (awaits_input_ && !assigned.empty())
         return std::unexpected(may_heal("its input exists again; restarting to compare the rows"));
     for (const auto& each : assigned) {
         if (auto kept = check_offset({each.topic, each.partition}, each.offset); !kept) return kept;
         const auto known = checked_.find({each.topic, each.partition});
         if (known != checked_.end() && known->second.offset == each.offset) continue;
-        if (!needs_comparison_ && core::inputs_in(each.metadata) == core::unordered_inputs)
-            return std::unexpected(may_heal("another task has asked to compare the rows"));
+        // Keep the word of the partition's former task, which compares the rows when it restarts.
+        needs_comparison_ |= core::inputs_in(each.metadata) == core::unordered_inputs;
         const auto stamp = core::stamp_in(each.metadata);
         if (has_passed_edit() && !stamp.empty() && stamp != own_stamp_)
             return std::unexpected(may_heal("a task with the former SQL was still running"));

@@ -35,7 +35,7 @@ class former_rows {
     bool has_passed_edit() const { return history_ == core::sql_history::edited && !is_mixed_; }
     // Ends the run if the former SQL has consumed more of these partitions since check(), or if
     // their topic was created again.
-    read_result confirm(const std::vector<kafka::group_offset>& assigned) const;
+    read_result confirm(const std::vector<kafka::group_offset>& assigned);
     // Appends to the metadata of offsets that are about to be committed.
     void stamp(std::vector<kafka::group_offset>& offsets) const;
 
@@ -51,6 +51,7 @@ class former_rows {
     topic_ids output_ids_;
     topic_ids input_ids_;                     // as this run first saw them
     std::size_t output_partition_count_ = 0;  // of partitioned_outputs(), at the start
+    std::string former_offsets_;              // of the topics that earlier SQL has read
     std::string inputs_word_;
     side_question<topic_ids> question_;
     std::int64_t ask_at_ms_ = 0;

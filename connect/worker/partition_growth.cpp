@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text/glob.hpp"
+#include "base/time/clock.hpp"
 #include "connect/data/generated_key.hpp"
 #include "connect/kafka/builtin/partitioner.hpp"
 #include "connect/kafka/record_views.hpp"
@@ -13,6 +14,8 @@ namespace {
 // New partitions move at least half of the keys, but many records may have the same key.
 constexpr std::int64_t telling_records = 2000;
 constexpr std::int64_t misplaced_records_max = 50;
+// A writer notices new partitions within a minute.
+constexpr std::int64_t restart_pause_ms_min = 90'000;
 
 bool fits_fewer_partitions(const kafka::message& record, std::size_t partition_count) {
     for (auto fewer = static_cast<std::size_t>(record.partition) + 1; fewer < partition_count;
@@ -66,12 +69,18 @@ read_result partition_growth::check(const kafka::message& record) {
     if (auto connected = cluster.connect(); !connected) return connected;
     const auto found = has_grown(cluster, topic);
     if (!found) return std::unexpected(found.error());
-    if (*found) grown_input_ = {topic.name, topic.partitions.size()};
+    has_old_records_ |= *found;
     return {};
 }
 
 bool partition_growth::take_restart() {
-    return grown_input_ && setup_.history->grown_inputs.insert(*grown_input_).second;
+    auto& history = *setup_.history;
+    const auto now_ms = base::steady_ms();
+    if (!has_old_records_ || now_ms < history.growth_restart_at_ms) return false;
+    auto& pause_ms = history.growth_restart_pause_ms;
+    pause_ms = std::max(2 * pause_ms, restart_pause_ms_min);
+    history.growth_restart_at_ms = now_ms + pause_ms;
+    return true;
 }
 
 bool partition_growth::is_change(const kafka::message& record) {

@@ -25,9 +25,9 @@ class partition_growth {
     // Waits for the cluster at most once for each topic and assignment.
     read_result check(const kafka::message& record);
     // Whether check() has seen a record from before its topic has grown.
-    bool has_old_records() const { return grown_input_.has_value(); }
-    // Whether to restart for a comparison of the rows. True only once for each growth, because a
-    // writer may keep to the former partitions.
+    bool has_old_records() const { return has_old_records_; }
+    // Whether to restart now to compare the rows. The pause between such restarts doubles, because
+    // a writer may keep using the former partitions.
     bool take_restart();
 
     // Whether the topic begins with changes from a time with fewer partitions. Waits for the
@@ -42,8 +42,8 @@ class partition_growth {
     converters::value_decoder decoder_;
     data::arena memory_;
     std::map<std::string, kafka::topic_info, std::less<>> partitioned_inputs_;  // still watched
-    std::map<core::partition_name, std::int64_t> checked_counts_;     // since the assignment
-    std::optional<std::pair<std::string, std::size_t>> grown_input_;  // with its partition count
+    std::map<core::partition_name, std::int64_t> checked_counts_;  // since the assignment
+    bool has_old_records_ = false;
 };
 
 }  // namespace weir::connect::worker

@@ -80,8 +80,7 @@ bool shares_output(const task_setup& setup, const std::string& input,
 }  // namespace
 
 replaced_rows::replaced_rows(const task_setup& setup, data::stream_transform& transform,
-                             transform_output& output, topic_writer& writer,
-                             const former_rows& former)
+                             transform_output& output, topic_writer& writer, former_rows& former)
     : setup_(setup),
       former_(former),
       transform_(dynamic_cast<data::row_retractor*>(&transform)),

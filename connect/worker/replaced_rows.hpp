@@ -17,7 +17,7 @@ class replaced_rows {
   public:
     // All arguments outlive it.
     replaced_rows(const task_setup& setup, data::stream_transform& transform,
-                  transform_output& output, topic_writer& writer, const former_rows& former);
+                  transform_output& output, topic_writer& writer, former_rows& former);
 
     read_result load(const group_reader::partitions& assigned);
     // Before the records of a partition are taken.
@@ -43,7 +43,7 @@ class replaced_rows {
     void report() const;
 
     const task_setup& setup_;
-    const former_rows& former_;
+    former_rows& former_;
     data::row_retractor* transform_;  // null if it cannot take rows back
     transform_output& output_;
     topic_writer& writer_;

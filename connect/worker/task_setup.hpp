@@ -3,7 +3,6 @@
 #pragma once
 
 #include <memory>
-#include <set>
 
 #include "connect/kafka/client.hpp"
 #include "connect/pipeline/pipeline.hpp"
@@ -37,7 +36,9 @@ struct task_history {
     core::partition_offsets first_topic_ids;  // of a transform's `first_ends`
     core::transaction_limit transactions;
     bool has_lost_input = false;  // the last run of a stateless transform found a recreated topic
-    std::set<std::pair<std::string, std::size_t>> grown_inputs;  // see partition_growth
+    // See partition_growth::take_restart().
+    std::int64_t growth_restart_at_ms = 0;
+    std::int64_t growth_restart_pause_ms = 0;
     // Of a sink: the stored form of each topic's core::field_history, for the next commit.
     std::map<std::string, std::string> topic_fields;
 };

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "connect/data/column_types.hpp"
+#include "connect/pipeline/reader_masks.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
 #include "connect/worker/partition_records.hpp"
 #include "connect/worker/view_state.hpp"
@@ -43,13 +44,13 @@ std::expected<topic_start, run_end> read_start(const task_setup& setup, cut_inpu
     return out;
 }
 
-// A result has the time of its record, so in such an output none is older than the input.
+// Whether the results come from one input and keep its timestamps.
 bool has_one_origin(const task_setup& setup, const data::stream_route& route) {
     const auto& transform = *setup.component;
     return !route.is_log && !route.to.empty() && !pipeline::has_wildcard(route.from) &&
            std::ranges::count(transform.routes, route.to, &data::stream_route::to) == 1 &&
            std::ranges::count(shared_outputs_of(setup), route.to) == 0 &&
-           !transform.stream.sql.contains("_timestamp");
+           !pipeline::mentions(transform.stream.sql, "_timestamp");
 }
 
 }  // namespace

@@ -102,7 +102,7 @@ REMEDIES = (
     (r"change the mask or filter|hide its new name too", change_mask),
     (r"weir snapshot.*then run `weir reset ([\w-]+)", snapshot_and_reset),
     (r'weir snapshot.*then set on_gap = "(accept)"', snapshot_and_accept),
-    (r"table (\S+) has no unique.*another sink has made the table, drop it", drop_and_reset),
+    (r"table (\S+) has no unique.*removed sink has made the table, drop it", drop_and_reset),
     (r"(DELETE FROM|ALTER TABLE) [^;]+;", run_in_target),
     (r"pg_drop_replication_slot\('(\w+)'\)|slot \"(\w+)\".*drop that slot", drop_slot),
     (r'on_gap = "(resnapshot|accept)"', set_on_gap),

@@ -449,7 +449,7 @@ def plans_name_what_other_topics_groups_and_masks_do(site):
         assert text in effects(plan(site, log_copy(), 3), "archive", "leftover")
     found = plan(site, log_copy(group="other"), 3)
     assert actions(found)["archive"] == "reloaded"
-    assert "there twice" in effects(found, "archive", "leftover")
+    assert "duplicated" in effects(found, "archive", "leftover")
     site.weir.reload()
     archives(site, 1, 2, 1, 2)
     assert "so it writes again" in effects(plan(site, log_copy(), 3), "archive", "load")

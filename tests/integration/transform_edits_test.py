@@ -432,6 +432,19 @@ def remedy_of_a_reset_over_a_stream_counts_each_event_once(views):
     views.shows(total, [{"n": 3}])
 
 
+@full_scenario
+def undone_edit_of_the_input(views):
+    views.source("""create table staging(id int primary key, n int);
+        insert into staging select g, -g from generate_series(1, 9) g""")
+    view = start(views, "select id, n from items")
+    edit(views, view, "select id, n from staging")
+    views.agree()
+    edit(views, view, "select id, n from items")
+    views.blocked(view, "9 with other values.*weir reset some")
+    reset(views, "some")
+    is_right(views, view)
+
+
 def raise_limit_after_a_large_row(views, sql):
     views.source(ITEMS)
     views.run()

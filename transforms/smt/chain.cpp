@@ -148,7 +148,8 @@ class chain final : public data::record_transform {
             running_ = each.type;
             auto done =
                 only_routes ? each.made->route(change, memory) : each.made->apply(change, memory);
-            if (!done && unwraps_ && done.error().ends_with("found: null"))
+            if (!done && unwraps_ && !each.type.ends_with("$Key") &&
+                done.error().ends_with("found: null"))
                 done.error() +=
                     "; to let deletes pass, give the step a negated RecordIsTombstone predicate";
             if (!done)

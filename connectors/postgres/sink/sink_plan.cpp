@@ -259,6 +259,10 @@ void report_edit(const sdk::change& change, const sink_options& options, const s
                       "the target has no offsets of this sink, so it starts anew");
         change.report(WEIR_EFFECT_LEFTOVER,
                       "the tables that it has written so far keep their rows");
+    } else if (before.state_schema != options.state_schema) {
+        change.report(WEIR_EFFECT_LEFTOVER,
+                      "it continues at the offsets that " + options.state_schema +
+                          " already has, so it writes again what it has read since");
     }
     for (const auto& [from, to] : state.moves) {
         change.report(WEIR_EFFECT_LOSS,

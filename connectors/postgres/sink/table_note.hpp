@@ -42,7 +42,7 @@ struct table_note {
     std::string difference = {};   // see table_notes::note_difference()
     std::string former_sink = {};  // the former rows are of this sink, not of a topic in `from`
     std::optional<writer_times> other_writers = {};
-    bool has_stream_rows = false;    // the sink has made the table for them, without a key
+    bool has_stream_rows = false;    // the sink has made this keyless table for a stream
     bool has_appended_view = false;  // the feed has added a view's rows to such a table
 
     static table_note from_json(const std::string& text);

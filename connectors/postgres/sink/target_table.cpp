@@ -128,7 +128,7 @@ std::string changed_key_advice(const target_table& table, const table_use& use,
         return " If only earlier records have that key, delete the topic, and reset its source and "
                "then this sink.";
     return " If the key has changed in the source, run `weir reset " + options.name +
-           "` instead. If another sink has made the table, drop it first.";
+           "` instead. If a removed sink has made the table, drop it first.";
 }
 
 }  // namespace
