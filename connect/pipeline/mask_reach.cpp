@@ -232,7 +232,7 @@ bool is_listed(const std::vector<std::string>& list, std::string_view text) {
     return std::ranges::count(list, text) > 0;
 }
 
-// Its item in mask_list::fields.
+// The field's name in mask_list::fields.
 std::string listed_name(const hidden_field& field) {
     return fmt::format("{}{}", field.is_of_key ? key_prefix : "", field.name);
 }

@@ -106,7 +106,7 @@ read_result add_input_ids(const task_setup& setup, topic_ids& known) {
     return {};
 }
 
-// They change while edited SQL reads those topics, which the stamps of the inputs do not show.
+// If these offsets have moved, other SQL has written the output, even if that edit is undone.
 std::string offsets_of_former_inputs(const task_setup& setup, const offset_list& offsets) {
     std::set<std::string> out;
     for (const auto& each : offsets) {
@@ -339,7 +339,7 @@ read_result former_rows::check() {
     return done;
 }
 
-// Only those of a transform whose results reach a view or a Postgres sink.
+// Empty unless the results reach a view or a Postgres sink.
 std::vector<kafka::topic_info> former_rows::partitioned_outputs() const {
     std::vector<kafka::topic_info> out;
     const auto& ask = setup_.options->feeds_a_table;
@@ -443,7 +443,7 @@ read_result former_rows::confirm(const std::vector<kafka::group_offset>& assigne
         if (auto kept = check_offset({each.topic, each.partition}, each.offset); !kept) return kept;
         const auto known = checked_.find({each.topic, each.partition});
         if (known != checked_.end() && known->second.offset == each.offset) continue;
-        // Keep the word of the partition's former task, which compares the rows when it restarts.
+        // The partition's former task has asked for a comparison; do not erase that request.
         needs_comparison_ |= core::inputs_in(each.metadata) == core::unordered_inputs;
         const auto stamp = core::stamp_in(each.metadata);
         if (has_passed_edit() && !stamp.empty() && stamp != own_stamp_)

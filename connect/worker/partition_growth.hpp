@@ -18,7 +18,7 @@ class partition_growth {
     // `setup` outlives it.
     explicit partition_growth(const task_setup& setup);
 
-    // After each assignment, which follows any change of the partitions.
+    // Call it after each assignment. New partitions always cause one.
     void note_assignment();
     // Whether the next records of the partition have to pass through check().
     bool watches(const core::partition_name& partition) const;

@@ -104,7 +104,7 @@ std::expected<std::optional<bool>, run_end> row_replay::has_changes(const std::s
 }
 
 // If all records have expired, the results still show what they were made of. If those have expired
-// too, the topic's writer does.
+// too, the kind of the topic's writer decides.
 std::expected<bool, run_end> row_replay::is_table(const std::string& topic) {
     auto found = has_changes(topic);
     for (const auto& each : setup_.component->routes) {

@@ -38,7 +38,7 @@ class row_replay {
     std::int64_t count_unknown_keys() const { return rows_.count_unknown_keys(); }
     // A table that has lost records to retention; empty if none has.
     const std::string& shortened_table() const { return shortened_table_; }
-    // The same for an output, whose readers may still have the rows of those records.
+    // An output that has lost records to retention. Its readers may still have those rows.
     const std::string& shortened_output() const { return shortened_output_; }
     // A table that has gained partitions; empty if none has.
     const std::string& grown_table() const { return grown_table_; }

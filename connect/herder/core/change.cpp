@@ -143,7 +143,7 @@ class decider {
         return std::move(accepted_);
     }
 
-    // The record has the name that the component's state has, so a rename keeps it.
+    // The record is stored under the state name, so a rename keeps it.
     void write_masks_of_state(const std::string& text) {
         const auto& was = defined_ != nullptr ? defined_->was : component_.editions.was;
         const auto& name = was.empty() ? name_ : was;

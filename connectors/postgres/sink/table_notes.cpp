@@ -164,7 +164,7 @@ database_result<void> table_notes::note_unwrapped(noted_table& table) {
     return done;
 }
 
-// A user may mean a table without a key as a log of changes, so only the sink's own tables count.
+// A user's keyless table may be a log of changes, so only tables that the sink has made count.
 void table_notes::note_appended_view(noted_table& table) {
     if (std::exchange(table.has_looked_for_stream, true)) return;
     const auto is_stream = [&](const auto& each) {

@@ -367,7 +367,7 @@ class source_forecast {
     std::set<std::string> owed_names() {
         if (!stored_.tables) return {};
         if (stored_.log) pass_gap(*stored_.log, opened_, *stored_.tables);
-        // The hand-over to another publication keeps the known tables that it publishes alike.
+        // After a change of the publication, only tables with another filter or columns are read.
         if (opened_.is_former) {
             const auto republished = find_republished(*opened_.catalogue, opened_.at.publication,
                                                       settings_.publication.name)
