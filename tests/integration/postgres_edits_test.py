@@ -374,9 +374,59 @@ def exact_format_repairs_what_a_publication_has_left_out(sync):
 
 
 @full_scenario
+def text_does_not_erase_the_columns_of_a_typed_row(sync):
+    start_rows(sync, UNWRAP)
+    edit(sync, PLAIN | UNWRAP, ROWS | {"converter": "string"})
+    sync.source("update items set n = 5 where id = 1")
+    problem(sync, "copy", "the row would lose its values")
+    edit(sync, PLAIN | UNWRAP, ROWS)
+    sync.expect("select n from items where id = 1", 5)
+
+
+def using(publication):
+    return PLAIN | {"publication": {"mode": "existing", "name": publication}}
+
+
+@full_scenario
+def table_that_was_not_published_is_a_problem_afterwards(sync):
+    sync.source(TABLES + "create publication given for table items, other")
+    sync.start(None, using("given")).equal("items", "other")
+    sync.source("alter publication given drop table items; delete from items where id = 1")
+    problem(sync, "shop", "public.items")
+    sync.source("alter publication given add table items")
+    problem(sync, "shop", "changed without events.*weir reset shop")
+    reset_mends(sync)
+
+
+@full_scenario
+def new_publication_without_a_table_is_a_problem_afterwards(sync):
+    sync.source(TABLES + """create publication whole for table items, other;
+        create publication part for table other""")
+    sync.start(None, using("whole")).equal("items", "other")
+    edit(sync, using("part"))
+    problem(sync, "shop", "public.items")
+    sync.until(lambda: sync.weir.log().count("streaming from") > 2, "the hand-over")
+    sync.source("delete from items where id = 1; alter publication part add table items")
+    problem(sync, "shop", "changed without events.*weir reset shop")
+
+
+@full_scenario
+def narrower_publication_is_a_problem(sync):
+    sync.source(TABLES + """create publication wide for table items, other;
+        create publication narrow for table items where (id > 2), other""")
+    sync.start(None, using("wide")).equal("items", "other")
+    assert "may keep rows" in effects(sync, sync.components(None, using("narrow")))["shop"]
+    edit(sync, using("narrow"))
+    problem(sync, "shop", "changed without events.*weir reset shop")
+    sync.source("delete from items where id = 1")
+    edit(sync, using("wide"))
+    sync.until(lambda: sync.weir.log().count("streaming from") > 3, "the second hand-over")
+    problem(sync, "shop", "changed without events.*weir reset shop")
+    reset_mends(sync)
+
+
+@full_scenario
 def wider_publication_is_back_filled(sync):
-    def using(name):
-        return PLAIN | {"publication": {"mode": "existing", "name": name}}
     sync.source(TABLES + """update items set n = 7;
         create publication narrow for table items (id) where (id > 2), other;
         create publication wide for table items, other""")
@@ -386,6 +436,7 @@ def wider_publication_is_back_filled(sync):
     assert "public.items" in effects(sync, sync.components(EVOLVING, using("wide")))["shop"]
     edit(sync, using("wide"), EVOLVING)
     sync.expect("select id, n from items", *((each, 7) for each in range(5)))
+    is_right(sync)
 
 
 @full_scenario

@@ -356,9 +356,12 @@ void apply_publication(const publication_facts& publication, std::vector<table_f
         if (found == tables.end()) continue;
         found->published_filter = published.filter;
         if (published.columns.empty()) continue;
+        const auto is_left_out = [&](const column& each) {
+            return !has(published.columns, each.name);
+        };
+        found->has_unpublished_columns = std::ranges::any_of(found->of.columns, is_left_out);
         add_generated(*found);
-        std::erase_if(found->of.columns,
-                      [&](const column& each) { return !has(published.columns, each.name); });
+        std::erase_if(found->of.columns, is_left_out);
         mark_keys(*found);
     }
 }

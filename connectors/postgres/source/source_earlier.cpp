@@ -51,11 +51,11 @@ void postgres_source::follow_records() {
         note_flaw(add_activities(settings_, edit_.forms, writer_->take_activities(), stored_));
 }
 
-// The rows of the table have changed without events, and snapshot.repair is false.
+// The rows of the table have changed without events, and no back-fill corrects that.
 void postgres_source::note_unrepaired(const std::string& table, bool needs_reset) {
     if (!stored_.earlier.reports_unrepaired) return;
     if (needs_reset || !can_read_again(settings_, opened_, table))
-        return note_flaw("the rows of " + table + " have changed without events");
+        return note_flaw("the rows of " + table + " may have changed without events");
     stored_.earlier.unrepaired[table] = false;
 }
 

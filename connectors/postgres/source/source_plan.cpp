@@ -364,7 +364,7 @@ class source_forecast {
             change_.report(WEIR_EFFECT_LEFTOVER, flaw, "afterwards " + reset_advice(settings_));
     }
 
-    std::set<std::string> owed_names() {
+    owed_tables find_owed_tables() {
         if (!stored_.tables) return {};
         if (stored_.log) pass_gap(*stored_.log, opened_, *stored_.tables);
         // After a change of the publication, only tables with another filter or columns are read.
@@ -381,17 +381,29 @@ class source_forecast {
             }
         }
         return find_owed_rows(settings_, opened_, stored_.tables, {},
-                              overdue_tables(settings_, stored_.earlier))
-            .whole;
+                              overdue_tables(settings_, stored_.earlier));
+    }
+
+    void report_stale_rows(const owed_tables& owed) const {
+        std::vector<std::string> names;
+        for (const auto& [name, needs_reset] : owed.unrepaired) {
+            if (needs_reset) names.push_back(name);
+        }
+        if (names.empty()) return;
+        change_.report(WEIR_EFFECT_LEFTOVER,
+                       "the topics of " + first_few(std::move(names)) +
+                           " may keep rows that are deleted or no longer published",
+                       "afterwards " + reset_advice(settings_));
     }
 
     void report_loads() {
-        const auto owed = opened_.reads_all ? std::set<std::string>() : owed_names();
+        const auto owed = opened_.reads_all ? owed_tables() : find_owed_tables();
+        report_stale_rows(owed);
         std::vector<std::string> names;
         for (const auto& each : opened_.captured.tables) {
             const bool is_wanted = std::ranges::count(tables_, &each) > 0 &&
                                    settings_.snapshot.lists(each.of.schema, each.of.table);
-            if (opened_.reads_all ? is_wanted : owed.contains(each.name()))
+            if (opened_.reads_all ? is_wanted : owed.whole.contains(each.name()))
                 names.push_back(with_size(each));
         }
         if (names.empty()) return;

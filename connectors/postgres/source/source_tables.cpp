@@ -14,6 +14,16 @@ std::string and_more(std::size_t count) {
     return count > 1 ? " (and " + std::to_string(count - 1) + " more; see the log)" : "";
 }
 
+// Empty if each table whose topic may have rows is published.
+std::string unpublished_problem(const source_settings& settings, const known_tables& known) {
+    const auto found = std::ranges::find_if(
+        known.tables, [](const auto& each) { return each.shape.has_unpublished_rows; });
+    if (found == known.tables.end()) return {};
+    return "publication " + settings.publication.name + " lacks the table " + found->name +
+           ", so the rows in its topic are not updated; publish the table as the log says, or "
+           "exclude it from `tables`";
+}
+
 }  // namespace
 
 survey_history postgres_source::history() {
@@ -122,6 +132,9 @@ void postgres_source::begin_backfill() {
     auto owed =
         find_owed_rows(settings_, opened_, stored_.tables, left.value_or(backfill_state()), due);
     if (exact_) exact_->surveyed();
+    const auto unpublished = unpublished_problem(settings_, owed.known);
+    if (stored_.earlier.reports_unrepaired && !unpublished.empty() && problems_.empty())
+        problems_.push_back(unpublished);
     suspects_.clear();
     waiting_ = {owed.forbidden.begin(), owed.forbidden.end()};
     waiting_.insert(owed.unread.begin(), owed.unread.end());

@@ -120,6 +120,7 @@ database_result<void> hand_over(sql_session& on, const std::string& former, cons
         if (was == nullptr || is == nullptr || was->published_since != each.since) continue;
         if (each.since == 0) continue;
         each.since = republished->contains(each.name) ? published_otherwise : is->published_since;
+        each.shape.has_unpublished_rows = each.since == 0;
     }
     std::ranges::sort(tables.tables);
     return {};

@@ -81,8 +81,11 @@ class comparison {
     }
 
     void add(const holder& each) {
-        const auto now = each.known();
+        auto now = each.known();
         const auto* before = find_known(now);
+        if (now.since == 0 && before != nullptr && before->id == now.id)
+            now.shape.has_unpublished_rows =
+                before->since != 0 || before->shape.has_unpublished_rows;
         restart_if_replaced(*each.table, before);
         const bool is_wanted =
             history_.wants_rows &&
@@ -97,8 +100,7 @@ class comparison {
         if (drift && drift->needs_read && is_wanted && !history_.repairs)
             out_.unrepaired[now.name] |= needs_more_than_read(*each.table, *before, *drift);
         // Only a truncate event removes the rows that were deleted meanwhile.
-        if (drift && is_wanted && !history_.truncates &&
-            missed_deletes({history_.known->publication, out_.known.publication}))
+        if (drift && is_wanted && !history_.truncates && lacks_deletes(*each.table, *before))
             out_.unrepaired[now.name] = true;
         if (!is_wanted || !is_due) return keep(now);
         if (!each.table->can_select && !each.named->can_select)
@@ -152,6 +154,11 @@ class comparison {
             return may_be_enum || version == table.versions.end() ||
                    !is_before(version->written_by, history_.known->listed_at);
         });
+    }
+
+    bool lacks_deletes(const table_facts& table, const known_table& before) const {
+        return missed_deletes(table, before) ||
+               missed_deletes({history_.known->publication, out_.known.publication});
     }
 
     bool needs_more_than_read(const table_facts& table, const known_table& before,

@@ -57,7 +57,7 @@ struct owed_tables {
     // may have rows that the table lacks.
     std::set<std::string> whole;
     std::set<std::string> stale;
-    // Without `repairs`: the tables that need a back-fill; true if that would not be enough.
+    // The tables that need a back-fill which `repairs` withholds; true: it would not be enough.
     std::map<std::string, bool> unrepaired;
 };
 // `now` says when and by which filter `all` was listed; its tables are not used.

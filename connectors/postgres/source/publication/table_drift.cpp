@@ -39,6 +39,14 @@ std::uint32_t name_checksum(const table_facts& table, std::uint32_t last_column)
     return short_checksum(sum);
 }
 
+std::uint32_t column_list_checksum(const table_facts& table) {
+    if (!table.has_unpublished_columns) return 0;
+    std::uint64_t sum = 0;
+    for (const auto& each : table.of.columns)
+        sum = with_name(sum, each.name);
+    return short_checksum(sum);
+}
+
 std::uint64_t with_change(std::uint64_t sum, const column_change& change) {
     for (const auto each : {static_cast<std::uint32_t>(change.is), change.characters,
                             change.second_version ? 1U : 0U})
@@ -200,7 +208,13 @@ table_shape shape_of(const table_facts& table) {
             .has_identity = has_identity(table),
             .is_exact = table.is_exact,
             .rules = table.rules,
-            .key_rules = table.key_rules};
+            .key_rules = table.key_rules,
+            .filter = table.published_filter.empty()
+                          ? 0
+                          : short_checksum(with_name(0, table.published_filter)),
+            .column_list = column_list_checksum(table),
+            .has_unpublished_rows = table.published_since == 0 && table.logged && table.bytes > 0 &&
+                                    has_identity(table)};
 }
 
 publication_shape shape_of(const publication_facts& publication) {
@@ -224,6 +238,16 @@ bool missed_operations(const publication_history& history) {
 bool missed_deletes(const publication_history& history) {
     const auto& [before, now] = history;
     return missed_operations(history) && (now.operations & ~before.operations & delete_bit) != 0;
+}
+
+bool missed_deletes(const table_facts& table, const known_table& before) {
+    if (table.published_since == before.since) return false;
+    if (before.since == 0) return before.shape.has_unpublished_rows;
+    const auto& was = before.shape;
+    const auto now = shape_of(table);
+    if (now.filter != was.filter) return now.filter != 0;
+    // An edit of the column list publishes the table anew without a pause.
+    return now.column_list == was.column_list && now.names == was.names;
 }
 
 std::optional<table_drift> find_drift(const table_facts& table, const known_table& before,

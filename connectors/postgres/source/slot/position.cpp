@@ -154,10 +154,16 @@ std::string numbers_text(const number_list& numbers) {
 
 std::string shape_text(const table_shape& shape) {
     const auto flags = (shape.has_identity ? 1U : 0U) | (shape.had_key_collision ? 2U : 0U) |
-                       (shape.had_other_name ? 4U : 0U) | (shape.is_exact ? 8U : 0U);
-    return numbers_text({shape.file, shape.last_column, shape.columns, shape.toast,
-                         shape.label_count, shape.labels, flags, shape.key, shape.names}) +
-           (shape.rules == 0 ? "" : ":" + numbers_text({shape.rules, shape.key_rules}));
+                       (shape.had_other_name ? 4U : 0U) | (shape.is_exact ? 8U : 0U) |
+                       (shape.has_unpublished_rows ? 16U : 0U);
+    number_list numbers = {shape.file,  shape.last_column, shape.columns,
+                           shape.toast, shape.label_count, shape.labels,
+                           flags,       shape.key,         shape.names};
+    const bool is_restricted = shape.filter != 0 || shape.column_list != 0;
+    if (shape.rules != 0 || is_restricted)
+        numbers.insert(numbers.end(), {shape.rules, shape.key_rules});
+    if (is_restricted) numbers.insert(numbers.end(), {shape.filter, shape.column_list});
+    return numbers_text(numbers);
 }
 
 // The tables are still in their stored order.
@@ -171,9 +177,11 @@ bool take_shapes(const json::value& from, known_tables& into) {
     if (!shapes) return true;
     if (shapes->size() != into.tables.size()) return false;
     for (std::size_t index = 0; index < shapes->size(); ++index) {
-        auto parsed = numbers_from((*shapes)[index], 11);
-        if (!parsed) parsed = numbers_from((*shapes)[index] + ":0:0", 11);      // without rules
-        if (!parsed) parsed = numbers_from((*shapes)[index] + ":0:0:0:0", 11);  // or names
+        std::optional<number_list> parsed;
+        // The last three pairs of numbers are optional.
+        for (const auto* padding : {"", ":0:0", ":0:0:0:0", ":0:0:0:0:0:0"}) {
+            if (!parsed) parsed = numbers_from((*shapes)[index] + padding, 13);
+        }
         if (!parsed) return false;
         const auto& parts = *parsed;
         into.tables[index].shape = {.file = parts[0],
@@ -189,7 +197,10 @@ bool take_shapes(const json::value& from, known_tables& into) {
                                     .had_other_name = (parts[6] & 4U) != 0,
                                     .is_exact = (parts[6] & 8U) != 0,
                                     .rules = parts[9],
-                                    .key_rules = parts[10]};
+                                    .key_rules = parts[10],
+                                    .filter = parts[11],
+                                    .column_list = parts[12],
+                                    .has_unpublished_rows = (parts[6] & 16U) != 0};
     }
     return true;
 }

@@ -63,6 +63,37 @@ TEST_F(owed_rows, are_read_behind_those_that_a_run_before_was_reading) {
     EXPECT_EQ(got.known.listed_at, 900U);
 }
 
+TEST_F(owed_rows, need_a_reset_only_if_the_publication_may_have_left_out_deletes) {
+    all_.resize(1);
+    a().versions = {{.name = "id", .number = 1}};
+    const auto needs_reset = [&](std::uint32_t since, const std::string& filter = "") {
+        a().published_since = since;
+        a().published_filter = filter;
+        const auto got = find();
+        history_.known = got.known;
+        return got.unrepaired.contains("public.a");
+    };
+    EXPECT_FALSE(needs_reset(700));
+    EXPECT_FALSE(needs_reset(0));
+    EXPECT_FALSE(needs_reset(0));
+    EXPECT_TRUE(needs_reset(710));
+    EXPECT_TRUE(needs_reset(720));
+    EXPECT_TRUE(needs_reset(730, "id > 2"));
+    EXPECT_TRUE(needs_reset(740, "id > 3"));
+    EXPECT_FALSE(needs_reset(750));
+    a().has_unpublished_columns = true;
+    EXPECT_FALSE(needs_reset(760));
+    EXPECT_TRUE(needs_reset(765));
+    a().has_unpublished_columns = false;
+    EXPECT_FALSE(needs_reset(770));
+    // A table that was empty when it appeared is published later.
+    history_.known->tables.clear();
+    EXPECT_FALSE(needs_reset(0));
+    a().bytes = 8192;
+    EXPECT_FALSE(needs_reset(0));
+    EXPECT_FALSE(needs_reset(780));
+}
+
 TEST_F(owed_rows, replace_the_topic_only_if_it_may_have_other_rows) {
     all_.resize(1);
     history_.truncates = true;
@@ -156,7 +187,9 @@ TEST_F(owed_rows, are_those_of_a_table_whose_rows_changed_without_events) {
             history_.repairs = repairs;
             const auto got = find();
             EXPECT_EQ(got.to_read.empty(), warning.empty() || !repairs) << warning;
-            EXPECT_EQ(got.unrepaired.empty(), warning.empty() || repairs) << warning;
+            const bool lacks_deletes = a().published_since != original.published_since;
+            EXPECT_EQ(got.unrepaired.empty(), warning.empty() || (repairs && !lacks_deletes))
+                << warning;
             ASSERT_EQ(got.warnings.size(), warning.empty() ? 0U : 1U) << warning;
             EXPECT_THAT(got.warnings, testing::Each(testing::HasSubstr(warning)));
         }
