@@ -571,6 +571,13 @@ void tracker::lose(tracked& file, const std::vector<seen_file>& begun, steady_ti
     }
 }
 
+// An edit of `paths` or `exclude` has left the file out. If that is undone, it needs its position.
+bool tracker::is_unwatched(const position& at) {
+    if (catalog_.find(at.path) != nullptr) return false;
+    const auto facts = facts_of(at.path);
+    return facts && facts->file.same_as(at.file);
+}
+
 void tracker::forget_gone(steady_time now) {
     std::vector<tracked*> gone;
     for (const auto& [id, each] : files_) {
@@ -580,6 +587,10 @@ void tracker::forget_gone(steady_time now) {
     std::size_t left = gone.size();
     for (auto* each : gone) {
         if (left <= gone_max && now - each->gone_since < settings_.forget_after) break;
+        if (left <= gone_max && is_unwatched(each->at)) {
+            each->gone_since = now;
+            continue;
+        }
         forget(*each);
         --left;
     }

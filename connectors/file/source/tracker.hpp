@@ -73,6 +73,7 @@ class tracker {
     void make_room(log_files& all, std::uint64_t generation);
     bool is_read_anew(const position& at, const std::vector<seen_file>& begun);
     void lose(tracked& file, const std::vector<seen_file>& begun, steady_time now);
+    bool is_unwatched(const position& at);
     void forget_gone(steady_time now);
     void forget(tracked& file);
     void sort_into_log(tracked& file);

@@ -639,6 +639,20 @@ TEST_F(file_source, positions_of_a_later_release_are_refused) {
     EXPECT_NE(rig.error().find("its format has version 2,"), std::string::npos) << rig.error();
 }
 
+TEST_F(file_source, a_file_keeps_its_position_while_paths_leaves_it_out) {
+    const auto other = rig.path("other/b.log");
+    fs::create_directories(other.parent_path());
+    write_file(log, "a\n");
+    write_file(other, "b\n");
+    rig.set("forget_after", 0);
+    for (const auto& each : {log, other, log}) {
+        rig.set("paths", std::vector{each.string()});
+        run();
+        rig.crash();
+    }
+    EXPECT_EQ(rig.texts(), (lines{"a", "b"}));
+}
+
 TEST_F(file_source, positions_of_another_connector_are_refused) {
     rig.positions()["{\"x\":1}"] = "{\"y\":2}";
     EXPECT_FALSE(rig.start());
