@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 
 #include "connect/kafka/producer.hpp"
@@ -35,20 +36,35 @@ class topic_maker {
             const auto there = with.topic(topic.name, timeout_);
             if (!there || there->error_code != 0) return std::unexpected(made.error());
         }
-        known_[topic.name] = with.rules_of(topic.name, timeout_).value_or(kafka::topic_rules{});
+        known_[topic.name] = {topic,
+                              with.rules_of(topic.name, timeout_).value_or(kafka::topic_rules{})};
         return {};
+    }
+    // Creates the known topics again that `existing` lacks. Call it again if that fails.
+    void restore(kafka::producer& with, const std::vector<kafka::topic_info>& existing) {
+        std::set<std::string_view> names;
+        for (const auto& each : existing)
+            names.insert(each.name);
+        for (const auto& [name, topic] : known_) {
+            if (!names.contains(name) && !with.create_topic(topic.spec, timeout_)) return;
+        }
     }
     bool is_known(std::string_view name) const { return known_.contains(name); }
     // Of a known topic; nothing is forbidden where the cluster does not say.
     kafka::topic_rules rules_of(std::string_view name) const {
         const auto found = known_.find(name);
-        return found == known_.end() ? kafka::topic_rules{} : found->second;
+        return found == known_.end() ? kafka::topic_rules{} : found->second.rules;
     }
 
   private:
+    struct known_topic {
+        kafka::topic_spec spec;
+        kafka::topic_rules rules;
+    };
+
     kafka::milliseconds timeout_;
     std::int32_t replication_min_;
-    std::map<std::string, kafka::topic_rules, std::less<>> known_;
+    std::map<std::string, known_topic, std::less<>> known_;
 };
 
 }  // namespace weir::connect::worker

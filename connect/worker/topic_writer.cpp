@@ -14,6 +14,7 @@
 #include "connect/pipeline/topic_pattern.hpp"
 #include "connect/worker/ownership.hpp"
 #include "connect/worker/task_memory.hpp"
+#include "connect/worker/topic_watch.hpp"
 
 namespace weir::connect::worker {
 namespace {
@@ -125,6 +126,7 @@ write_result topic_writer::open(plan wanted) {
         {"topic.metadata.refresh.interval.ms", "60000"},
     };
     options.settings.insert(options.settings.begin(), defaults.begin(), defaults.end());
+    if (restores_topics()) options.settings.emplace_back("allow.auto.create.topics", "false");
     if (const auto most = component.record_bytes_max; most > 0) {
         constexpr std::int64_t queue_kbytes = 16384;
         // The records of a view's state have up to 5 kB, whatever the limit of its results is.
@@ -351,15 +353,17 @@ write_result topic_writer::await_deliveries() {
         const bool is_flushed = producer_->flush(silent_wait_max);
         if (auto served = serve(milliseconds(0)); !served || is_flushed) return served;
         if (is_out_of_time()) return std::unexpected(may_heal("the cluster accepts no records"));
-        tell_trouble("no broker has acknowledged the records");
+        note_stall("no broker has acknowledged the records");
     }
 }
 
 write_result topic_writer::flush(milliseconds timeout) {
     const auto until = base::steady_ms() + timeout.count();
     bool flushed = producer_->flush(std::min(timeout, silent_wait_max));
-    while (!flushed && !failed_ && base::steady_ms() < until && !is_out_of_time())
+    while (!flushed && !failed_ && base::steady_ms() < until && !is_out_of_time()) {
+        restore_topics();
         flushed = producer_->flush(silent_wait_max);
+    }
     if (failed_) return std::unexpected(end_of(*failed_));
     if (!flushed)
         return std::unexpected(
@@ -376,6 +380,22 @@ void topic_writer::tell_trouble(const std::string& what) {
         has_trouble_
             ? fmt::format("cannot write to the cluster at {}: {}", setup_.options->bootstrap, what)
             : "");
+}
+
+// A broker would create a deleted topic again without compaction, so its rows would expire.
+bool topic_writer::restores_topics() const {
+    return setup_.topics && (setup_.component->compact || setup_.component->is_stateful);
+}
+
+void topic_writer::restore_topics() {
+    if (!restores_topics()) return;
+    const auto listing = setup_.topics->list([this] { return is_out_of_time(); });
+    if (listing && !listing->error) topics_.restore(*producer_, listing->topics);
+}
+
+void topic_writer::note_stall(const std::string& what) {
+    tell_trouble(what);
+    restore_topics();
 }
 
 bool topic_writer::is_out_of_time() const {
@@ -398,7 +418,7 @@ write_result topic_writer::commit() {
         if (failed_) error.text = failed_->text;
         if (failed_ && error.code == 0) error.code = failed_->code;
         if (error.retriable && !error.needs_abort && !is_out_of_time()) {
-            tell_trouble(error.text);
+            note_stall(error.text);
             continue;
         }
         if (error.needs_abort) abort();
@@ -425,7 +445,7 @@ void topic_writer::watch_progress(std::uint64_t progress, bool is_waiting) {
     if (!waiting_since_ms_) waiting_since_ms_ = now_ms;
     if (now_ms - *waiting_since_ms_ < silent_wait_max.count()) return;
     waiting_since_ms_ = now_ms;
-    tell_trouble("no broker has acknowledged the records");
+    note_stall("no broker has acknowledged the records");
 }
 
 void topic_writer::abort() {

@@ -88,6 +88,9 @@ class topic_writer {
     write_result begin();
     bool is_out_of_time() const;
     void tell_trouble(const std::string& what);
+    bool restores_topics() const;
+    void restore_topics();
+    void note_stall(const std::string& what);
     void watch_progress(std::uint64_t progress, bool is_waiting);
     run_end end_of(const kafka::client_error& error) const;
     void on_delivery(const kafka::delivery& what);

@@ -161,6 +161,18 @@ def undoing_an_edit_that_left_data_out_is_a_problem(sync):
 
 
 @full_scenario
+def topic_that_a_write_creates_again_is_compacted(sync):
+    start_items(sync, source=PLAIN | {"compact": True})
+    with sync.client() as client:
+        assert client.delete_topics([TOPIC]) == {TOPIC: 0}
+    sync.source("insert into items values (9)")
+    describe = ("tool", "kafka-configs.sh", "--bootstrap-server", sync.weir.address, "--describe",
+                "--topic", TOPIC)
+    wait_for(lambda: "cleanup.policy=compact" in weir(*describe).stdout, SECONDS, "the new topic")
+    assert b'"id":9' in sync.records(TOPIC, 1)[0].value()
+
+
+@full_scenario
 def topic_that_begins_with_the_truncate_of_a_reset_is_compacted(sync):
     start_items(sync, source=PLAIN | {"compact": True})
     with stopped(sync, "shop"), sync.client() as client:
