@@ -7,6 +7,7 @@
 #include "base/crc32c.hpp"
 #include "base/text/nearest_name.hpp"
 #include "connect/data/column_types.hpp"
+#include "connect/pipeline/step_facts.hpp"
 #include "connect/worker/core/commit_mark.hpp"
 #include "connect/worker/group_offsets.hpp"
 #include "connect/worker/topic_watch.hpp"
@@ -99,6 +100,54 @@ std::unexpected<run_end> exposure(const kafka::message& at, std::string_view fie
                     at.topic, at.partition, at.offset, field)));
 }
 
+bool is_beside_schema(const weir_value& value) {
+    return value.count == 2 && data::find_field(value, "schema") != nullptr;
+}
+
+// The only field of a value, as HoistField makes it, or the payload beside a schema; else empty.
+std::string_view wrapper_in(const weir_value& value) {
+    if (is_beside_schema(value)) return "payload";
+    std::vector<std::string_view> names;
+    if (value.count == 1) add_names(value, names);
+    return names.empty() ? "" : names.front();
+}
+
+// `wrapped` may also be a change event, or JSON that was read as text.
+bool has_wrapped_value(const weir_value& wrapped, const std::string& name) {
+    if (wrapped.kind == WEIR_STRING)
+        return data::text(wrapped).starts_with('{') &&
+               data::text(wrapped).contains('"' + name + "\":");
+    const auto has_it = [&](const weir_value* row) {
+        return row != nullptr && has_value(*row, name);
+    };
+    return has_it(&wrapped) || has_it(data::find_field(wrapped, "after")) ||
+           has_it(data::find_field(wrapped, "before"));
+}
+
+// Masks see only the outermost fields.
+read_result check_wrapped_row(const kafka::message& at, const weir_value& value,
+                              std::span<const std::string> hidden) {
+    const auto wrapper = wrapper_in(value);
+    const auto* wrapped = wrapper.empty() ? nullptr : data::find_field(value, wrapper);
+    // After Flatten, the mask has a name such as `row.email`.
+    const auto hides_wrapper = [&](std::string_view each) {
+        return each.starts_with(wrapper) &&
+               (each == wrapper || std::string_view("._").contains(each[wrapper.size()]));
+    };
+    if (wrapped == nullptr || std::ranges::any_of(hidden, hides_wrapper)) return {};
+    const auto found = std::ranges::find_if(
+        hidden, [&](const std::string& each) { return has_wrapped_value(*wrapped, each); });
+    if (found == hidden.end()) return check_wrapped_row(at, *wrapped, hidden);
+    const auto* remedy =
+        "undo the edit that nests the row, delete the topic, and reset its writer and this sink; "
+        "or put ExtractField$Value before the mask";
+    if (is_beside_schema(value)) remedy = "set converter = \"json_schema\"";
+    if (wrapped->kind == WEIR_STRING) remedy = "read it as JSON, with converter = \"auto\"";
+    return std::unexpected(cannot_heal(fmt::format(
+        "{}-{}@{} has the hidden field \"{}\" inside \"{}\", where the mask does not find it; {}",
+        at.topic, at.partition, at.offset, *found, wrapper, remedy)));
+}
+
 read_result check_spelling(const kafka::message& at, std::span<const std::string_view> names,
                            std::span<const std::string> hidden) {
     for (const auto& each : hidden) {
@@ -181,10 +230,14 @@ mask_watch::watched_topic mask_watch::watch(const std::string& name,
     const auto& sink = *setup_.component;
     const auto& ask = setup_.options->shape_of;
     const auto role = data::role_in(decoder.types_header());
+    const auto extracts_field = [](const auto& step) {
+        return step.type.ends_with("ExtractField$Value");
+    };
     return {.hidden = pipeline::hidden_inputs(sink, name),
             .shape = ask ? ask(name) : pipeline::topic_shape::unknown,
             .writes_key = !sink.smt.empty() &&
                           pipeline::writes_input_key(sink, role && data::is_view_role(*role)),
+            .checks_wrappers = std::ranges::none_of(sink.smt, extracts_field),
             .copies = pipeline::unhidden_copies(sink, name)};
 }
 
@@ -206,6 +259,18 @@ read_result mask_watch::check_first_row(const kafka::message& message, watched_t
     return {};
 }
 
+read_result mask_watch::check_wrappers(const kafka::message& message, watched_topic& topic,
+                                       const weir_value& value) const {
+    const auto is_present = [&](const auto& each) { return has_value(value, each); };
+    topic.expects_mask = topic.expects_mask || std::ranges::any_of(topic.hidden, is_present);
+    if (!topic.checks_wrappers || !topic.expects_mask) return {};
+    // A Postgres sink removes the schema before it applies field.exclude.list.
+    if (is_beside_schema(value) &&
+        std::ranges::none_of(setup_.component->smt, pipeline::hides_values))
+        return {};
+    return check_wrapped_row(message, value, topic.hidden);
+}
+
 read_result mask_watch::check_row(const kafka::message& message, const record_decoder& decoder) {
     using enum pipeline::topic_shape;
     auto found = topics_.find(message.topic);
@@ -214,6 +279,8 @@ read_result mask_watch::check_row(const kafka::message& message, const record_de
         found = topics_.emplace(name, watch(name, decoder)).first;
         found->second.awaits_first_row = !setup_.origin.began_earlier;
         if (auto loaded = load(message, found->second); !loaded) return loaded;
+        found->second.expects_mask =
+            !setup_.origin.began_earlier || !found->second.fields.stored().empty();
         if (found->second.awaits_first_row) setup_.history->topic_fields[name] = no_row_yet;
     }
     auto& [name, topic] = *found;
@@ -225,6 +292,7 @@ read_result mask_watch::check_row(const kafka::message& message, const record_de
     for (const auto& each : topic.copies) {
         if (is_event && has_value(value, each)) return exposure(message, each.name);
     }
+    if (auto checked = check_wrappers(message, topic, value); !checked) return checked;
     const bool is_typed =
         !decoder.types_header().empty() || value.kind == WEIR_STRUCT ||
         (value.kind == WEIR_MAP && value.schema != nullptr && value.schema->type == WEIR_STRUCT);

@@ -1,5 +1,6 @@
 // mask_watch: stops a sink before it writes a field that it should hide, because the field has
-// another name than in the mask, or has become part of the key. Belongs to the thread of its run.
+// another name than in the mask, is nested, or has become part of the key. Belongs to the thread of
+// its run.
 #pragma once
 
 #include "connect/kafka/consumer.hpp"
@@ -25,8 +26,11 @@ class mask_watch {
         std::vector<std::string> hidden;
         pipeline::topic_shape shape = pipeline::topic_shape::unknown;
         bool writes_key = false;
+        bool checks_wrappers = false;
         std::vector<pipeline::event_copy> copies = {};
         core::field_history fields = {};
+        // False while the mask of an earlier release has not matched, because it may never have.
+        bool expects_mask = false;
         bool awaits_first_row = false;  // until a row passes, or offsets show that one has
     };
 
@@ -34,6 +38,8 @@ class mask_watch {
     watched_topic watch(const std::string& name, const record_decoder& decoder) const;
     read_result check_first_row(const kafka::message& message, watched_topic& topic,
                                 const weir_value& value, bool is_event);
+    read_result check_wrappers(const kafka::message& message, watched_topic& topic,
+                               const weir_value& value) const;
     void add_key_names(const weir_value& key);
     read_result check_key(const kafka::message& message, const watched_topic& topic,
                           std::uint32_t table) const;

@@ -72,6 +72,61 @@ def computed_column_in_place_of_a_hidden_one_stops_the_sinks(sync):
 
 
 @full_scenario
+def rename_by_one_of_two_sources_stops_the_sinks(sync):
+    def sources(*steps):
+        return (capture(sync, topic="{table}", tables=["public.users"], smt=[UNWRAP, *steps]) +
+                capture(sync, "other", topic="{table}", tables=["public.*", "!public.users"],
+                        smt=[UNWRAP]))
+    sync.source("create table other(id int primary key)")
+    start(sync, sources() + sinks(sync, "users", mask()))
+    edited = sources({"type": "ReplaceField$Value", "renames": "email:contact"})
+    sync.reload(edited + sinks(sync, "users", mask()))
+    stop_until_the_new_name_is_hidden(sync, edited, "users")
+
+
+@full_scenario
+def hoisted_row_stops_the_sinks(sync):
+    start(sync, capture(sync, smt=[UNWRAP]) + sinks(sync, TOPIC, mask()))
+    hoist = {"type": "HoistField$Value", "field": "row"}
+    sync.reload(capture(sync, smt=[UNWRAP, hoist]) + sinks(sync, TOPIC, mask()))
+    sync.source("insert into users values (4, 'n', 'secret4')")
+    for name in ("copy", "lines"):
+        problem(sync, name, 'hidden field "email" inside "row"')
+    assert "secret" not in output(sync).read_text() + str(sync.target("table users"))
+
+
+@full_scenario
+def schema_beside_the_row_stops_a_json_sink(sync):
+    def file(written, read):
+        return capture(sync, smt=[UNWRAP], converter=written) + component("sink", "lines", {
+            "from": [TOPIC], "smt": [mask()], "converter": read, "path": str(output(sync))}, "file")
+
+    def has_row(row):
+        return output(sync).exists() and f'"id":{row}' in output(sync).read_text()
+
+    sync.source(USERS)
+    sync.weir.write(file("json", "json"))
+    sync.weir.start()
+    sync.until(lambda: has_row(3), "the snapshot")
+    sync.reload(file("json_schema", "json"))
+    sync.source("insert into users values (4, 'n', 'secret4')")
+    problem(sync, "lines", 'inside "payload".*converter = "json_schema"')
+    sync.reload(file("json_schema", "json_schema"))
+    sync.until(lambda: has_row(4), "the new row")
+    assert "secret" not in output(sync).read_text()
+
+
+@full_scenario
+def excluded_field_is_left_out_of_the_whole_value(sync):
+    sync.source(USERS)
+    sync.weir.write(capture(sync, smt=[UNWRAP], converter="json") + sync.sink("copy", {
+        "from": [TOPIC], "table": "users", "field.exclude.list": ["email"]}))
+    sync.weir.start()
+    sync.expect("select _value::text from users",
+                *(f'{{"id": {each}, "name": "n"}}' for each in (1, 2, 3)))
+
+
+@full_scenario
 def alias_is_refused_also_after_a_drop_and_in_another_topic(sync):
     start(sync, with_sql(sync, "name, email") + sinks(sync, "out", mask()))
     sync.reload(with_sql(sync, "name") + sinks(sync, "out", mask()))

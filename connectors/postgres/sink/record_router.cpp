@@ -212,6 +212,13 @@ database_result<void> record_router::add_row(const routed& input, const weir_rec
     if (value.is_text() && tables_.tolerates() && !mapping.takes_text())
         return bad_record(
             "the value is not a JSON object, and the table has no column message or _value");
+    if (!key.empty() && input.feed.noted->note.has_types && !mapping.has_row_content() &&
+        mapping.shape().schema == nullptr)
+        return bad_record(
+            "no member matches a column of table " + input.feed.table->name.text() +
+            ", although earlier records had typed columns, so the row would lose its values; undo "
+            "the edit of `converter` or `smt`. If the topic's writer was edited, then delete the "
+            "topic, and reset the writer and this sink");
     if (!mapping.has_content() && !std::exchange(input.feed.has_warned, true))
         host_.warn("no member of a record in topic " + input.feed.stored.topic +
                    " matches a column of table " + input.feed.table->name.text() +

@@ -73,7 +73,11 @@ table_outline outline_of(const record_shape& shape, const weir_record& record) {
 
 row_mapping::row_mapping(record_shape shape, const target_table& table, const sink_options& options,
                          std::string_view topic)
-    : shape_(std::move(shape)), table_(&table), folds_names_(options.folds_names) {
+    : shape_(std::move(shape)),
+      table_(&table),
+      options_(&options),
+      topic_(topic),
+      folds_names_(options.folds_names) {
     const auto types = types_in(shape_.schema);
     if (!types.is_exact) placeholder_.emplace(types.placeholder);
     const auto member_for = [&](std::string_view name, const row_types& in) {

@@ -35,6 +35,7 @@ bool has_key_of(const record_shape& shape, const weir_record& record, const sink
 
 std::span<sink_cell> row_mapping::empty_row(const tools& with) {
     error_.clear();
+    has_row_content_ = false;
     // An empty span means no row, so a table without columns gets a cell too.
     const auto row =
         with.memory.take_array<sink_cell>(std::max(table_->columns.size(), std::size_t{1}));
@@ -112,7 +113,7 @@ void row_mapping::set_members(std::span<sink_cell> row, const weir_value& object
         if (found == members_.end()) continue;
         next = found + 1;
         if (found->column == SIZE_MAX) continue;
-        found->was_seen = has_content_ = true;
+        found->was_seen = has_content_ = has_row_content_ = true;
         if (is_update && placeholder_ && placeholder_->matches(pairs[index + 1]))
             row[found->column].is = cell_state::unchanged;
         else
@@ -158,11 +159,11 @@ void row_mapping::set_record_columns(std::span<sink_cell> row, const weir_record
         if (row[column].is != cell_state::absent && !is_position) continue;
         if (which == record_column::topic) {
             row[column] = sink_cell::of(data::view(record.topic));
-        } else if (which >= record_column::key) {
-            set_whole(row, column,
-                      data::row_form(which == record_column::key ? record.key : record.value),
-                      with);
-            has_content_ = has_content_ || which == record_column::value;
+        } else if (which == record_column::key) {
+            set_whole(row, column, data::row_form(record.key), with);
+        } else if (which == record_column::value) {
+            set_value(row, column, data::row_form(record.value), with);
+            has_content_ = has_row_content_ = true;
         } else {
             const bool is_time = which == record_column::timestamp;
             const auto number = is_time                          ? record.timestamp_ms
@@ -176,6 +177,43 @@ void row_mapping::set_record_columns(std::span<sink_cell> row, const weir_record
             set(row, to, number < 0 ? data::make_null() : digits, with);
         }
     }
+}
+
+void row_mapping::set_value(std::span<sink_cell> row, std::size_t column, data::row_form form,
+                            const tools& with) {
+    if (options_->excluded.empty() || form.is_absent() || form.is_text())
+        return set_whole(row, column, form, with);
+    const auto& whole = form.is_event() ? form.event() : form.row();
+    const auto pairs = with.memory.take_array<weir_value>(data::items(whole).size());
+    std::ranges::copy(data::items(whole), pairs.begin());
+    bool has_excluded = false;
+    const auto leave_out = [&](const weir_value& object) {
+        const auto kept = without_excluded(object, with);
+        has_excluded |= kept.count != object.count;
+        return kept;
+    };
+    for (std::size_t index = 0; form.is_event() && index < pairs.size(); index += 2) {
+        const auto name = data::text(pairs[index]);
+        if (name == "before" || name == "after") pairs[index + 1] = leave_out(pairs[index + 1]);
+    }
+    const auto value = form.is_event() ? data::make_map(pairs) : leave_out(whole);
+    if (!has_excluded) return set_whole(row, column, form, with);
+    if (table_->columns[column].family != type_family::bytea)
+        return set(row, {.column = column}, value, with);
+    error_ = "field.exclude.list cannot remove a member from _value of type bytea; use jsonb";
+}
+
+weir_value row_mapping::without_excluded(const weir_value& object, const tools& with) const {
+    if (object.kind != WEIR_MAP) return object;
+    const auto pairs = data::items(object);
+    const auto kept = with.memory.take_array<weir_value>(pairs.size());
+    std::size_t count = 0;
+    for (std::size_t index = 0; index < pairs.size(); index += 2) {
+        if (!options_->writes(topic_, data::text(pairs[index]))) continue;
+        kept[count++] = pairs[index];
+        kept[count++] = pairs[index + 1];
+    }
+    return data::make_map(kept.first(count));
 }
 
 void row_mapping::set_whole(std::span<sink_cell> row, std::size_t column, data::row_form form,

@@ -38,7 +38,7 @@ class row_mapping {
     template <class T>
     using mapped = std::expected<T, std::string>;  // or why the record is bad
 
-    // The table has the key's columns, and outlives the mapping.
+    // The table has the key's columns. It and the options outlive the mapping.
     row_mapping(record_shape shape, const target_table& table, const sink_options& options,
                 std::string_view topic);
 
@@ -46,6 +46,8 @@ class row_mapping {
     const std::vector<std::size_t>& key() const { return key_; }
     // Whether any column has received a member or the whole value.
     bool has_content() const { return has_content_; }
+    // The same for the last row alone.
+    bool has_row_content() const { return has_row_content_; }
     bool takes_text() const { return table_->index_of("message") || table_->index_of("_value"); }
 
     // `is_update`: the record may lack unchanged values.
@@ -76,9 +78,14 @@ class row_mapping {
     void set_record_columns(std::span<sink_cell> row, const weir_record& record, const tools& with);
     void set_whole(std::span<sink_cell> row, std::size_t column, connect::data::row_form form,
                    const tools& with);
+    void set_value(std::span<sink_cell> row, std::size_t column, connect::data::row_form form,
+                   const tools& with);
+    weir_value without_excluded(const weir_value& object, const tools& with) const;
 
     record_shape shape_;
     const target_table* table_;
+    const sink_options* options_;
+    std::string topic_;
     bool folds_names_;
     std::vector<member> members_;  // in the order of the row's schema, or of the table
     std::vector<member> key_members_;
@@ -86,6 +93,7 @@ class row_mapping {
     std::vector<std::pair<record_column, std::size_t>> record_columns_;
     std::optional<connect::data::toast_placeholder> placeholder_;
     bool has_content_ = false;
+    bool has_row_content_ = false;
     std::string error_;  // of the current row
 };
 
