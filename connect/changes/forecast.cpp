@@ -275,8 +275,9 @@ void forecast_view(const component_edit& edit, component_plan& into) {
         into.add(
             {effect_kind::leftover,
              "if its input is a table, all rows that its SQL does not compute from the input "
-             "are deleted; earlier results stay if the input is a stream, the SQL reads _op, "
-             "or another component writes the output; readers then get those results twice",
+             "are deleted; earlier results stay if the input is a stream or has unwrapped rows, "
+             "the SQL reads _op, or another component writes the output; readers then get those "
+             "results twice",
              "to have each result once, first stop the transform and delete its output, and "
              "afterwards reset its readers; if another component writes the output, set "
              "another `to` instead. Also reset the readers if retention has removed records of "

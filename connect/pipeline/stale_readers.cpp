@@ -41,10 +41,24 @@ bool lists_exclude(const component& source, const std::string& kind, std::string
            matches(list_of(source, kind + ".exclude.list"), false);
 }
 
-// Only for a topic that ends with the schema and the table.
+// For `topic = "{table}"`, where the topic does not show the schema.
+bool lists_only_other_tables(const component& source, const std::string& topic) {
+    bool has_inclusions = false;
+    for (const auto& each : list_of(source, "tables")) {
+        if (each.starts_with('!')) continue;
+        has_inclusions = true;
+        const auto pattern = base::lower(each.substr(each.rfind('.') + 1));
+        if (base::glob_matches(pattern, base::lower(topic))) return false;
+    }
+    return has_inclusions;
+}
+
+// Only for a topic that is the table's name, or ends with the schema and the table.
 bool excludes_table(const component& source, const std::string& topic) {
     const auto layout = source.settings.text("topic");
-    if (!layout.ends_with(".{schema}.{table}") || has_wildcard(topic)) return false;
+    if (has_wildcard(topic)) return false;
+    if (layout == "{table}") return lists_only_other_tables(source, topic);
+    if (!layout.ends_with(".{schema}.{table}")) return false;
     const auto table = base::lower(topic.substr(topic.rfind('.', topic.rfind('.') - 1) + 1));
     if (lists_exclude(source, "table", table) ||
         lists_exclude(source, "schema", table.substr(0, table.find('.'))))
@@ -129,16 +143,42 @@ bool selects_value(const std::string& sql) {
     return alias->matches_whole(sql);
 }
 
-// Null if none or several may write the topic.
+// A component that may write any topic counts only if none names this one.
+component_list writers_of(const component_list& all, const std::string& topic) {
+    component_list out;
+    std::ranges::copy_if(all, std::back_inserter(out),
+                         [&](const component* each) { return may_write(*each, topic, true); });
+    const auto names_it = [&](const component* each) {
+        const auto is_named = [&](const auto& route) { return patterns_meet(route.to, topic); };
+        if (each->routes.empty()) return may_write(*each, topic, false);
+        return each->late_topic == topic || std::ranges::any_of(each->routes, is_named);
+    };
+    if (std::ranges::any_of(out, names_it)) std::erase_if(out, std::not_fn(names_it));
+    return out;
+}
+
+// Null if none or several may write the topic. Captures of unwrapped rows count as one if they name
+// their topics after the tables, because such rows do not show their origin.
 const component* only_writer(const component_list& all, const std::string& topic) {
-    for (const bool counts_any : {false, true}) {
-        const auto writes_it = [&](const component* each) {
-            return may_write(*each, topic, counts_any);
-        };
-        const auto count = std::ranges::count_if(all, writes_it);
-        if (count > 0) return count == 1 ? *std::ranges::find_if(all, writes_it) : nullptr;
+    const auto writers = writers_of(all, topic);
+    const auto is_alike = [](const component* each) {
+        return keeps_tables_apart(*each) && unwraps_rows(*each);
+    };
+    if (writers.size() > 1 && !std::ranges::all_of(writers, is_alike)) return nullptr;
+    return writers.empty() ? nullptr : writers.front();
+}
+
+bool has_unwrapped_rows(const component_list& all, std::string topic) {
+    // Stateless SQL may read its own output.
+    for (std::size_t depth = 0; depth < all.size(); ++depth) {
+        const auto* writer = only_writer(all, topic);
+        if (writer == nullptr || writer->is_stateful) return false;
+        if (writer->routes.empty()) return hides_operations(*writer);
+        const auto route = std::ranges::find(writer->routes, topic, &data::stream_route::to);
+        if (route == writer->routes.end() || route->is_log) return false;
+        topic = route->from;
     }
-    return nullptr;
+    return false;
 }
 
 }  // namespace
@@ -212,6 +252,7 @@ topic_users users_of(const component_list& all, const component& source, const s
     }
     if (const auto* writer = only_writer(all, topic))
         out.has_captured_events = writer->type == "postgres" && !unwraps_rows(*writer);
+    out.has_unwrapped_rows = has_unwrapped_rows(all, topic);
     return out;
 }
 

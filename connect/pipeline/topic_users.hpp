@@ -41,6 +41,8 @@ struct topic_users {
     std::string copy;  // the same for a Postgres sink that reads it directly
     bool has_stateful_writer = false;
     bool has_captured_events = false;  // its only writer is a capture that does not unwrap
+    // Its records are captured rows without their operation, or stateless results of those.
+    bool has_unwrapped_rows = false;
 };
 
 }  // namespace weir::connect::pipeline

@@ -23,5 +23,6 @@ weir_library(weir_worker plugin_task.cpp task_metrics.cpp used_topics.cpp
        output_survey.cpp view_plan.cpp view_remains.cpp replaced_rows.cpp
        former_rows.cpp row_replay.cpp partition_records.cpp source_changes.cpp
        state_owner.cpp delivery_marks.cpp partition_growth.cpp unwrapped_remains.cpp
+       output_growth.cpp replay_problem.cpp table_records.cpp
   LINK weir_worker_core weir_stores weir_errors weir_kafka_clients weir_plugin weir_column_types
        weir_base weir_converters weir_pipeline weir_state)

@@ -8,12 +8,12 @@
 
 #include "base/log.hpp"
 #include "base/time/clock.hpp"
-#include "connect/data/column_types.hpp"
 #include "connect/kafka/offsets.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
 #include "connect/pipeline/view_check.hpp"
 #include "connect/sdk/host_settings.hpp"
 #include "connect/stores/position_survey.hpp"
+#include "connect/worker/table_records.hpp"
 #include "connect/worker/topic_watch.hpp"
 #include "connect/worker/view_state.hpp"
 
@@ -182,11 +182,7 @@ std::expected<bool, run_end> captured_topics::ends_with_captured_row(
     if (!range) return std::unexpected(may_heal(range.error().text));
     bool out = false;
     const auto visit = [&](const kafka::message& message) {
-        if (!message.value) return true;
-        out = std::ranges::any_of(message.headers(), [](const auto& each) {
-            return each.key == data::types_header && each.value &&
-                   data::role_in(base::as_text(*each.value)) == data::record_role::captured;
-        });
+        if (message.value) out = is_captured(message);
         return true;
     };
     // A source may lack Read on its topics, so ignore a failed scan.

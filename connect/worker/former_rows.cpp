@@ -9,8 +9,7 @@
 #include "base/log.hpp"
 #include "base/time/clock.hpp"
 #include "connect/worker/group_offsets.hpp"
-#include "connect/worker/partition_growth.hpp"
-#include "connect/worker/row_replay.hpp"
+#include "connect/worker/replay_problem.hpp"
 #include "connect/worker/sink_reader.hpp"
 #include "connect/worker/topic_patterns.hpp"
 #include "connect/worker/topic_watch.hpp"
@@ -39,11 +38,6 @@ kafka::client_result<offset_list> read_group(const task_setup& setup) {
     const auto client = make_offsets_client(setup);
     if (!client) return std::unexpected(client.error());
     return input_offsets(**client, *setup.component, setup.options->request_timeout);
-}
-
-// A transform can run without the right to read its outputs, and without schemas for old records.
-bool is_lasting(const run_end& failure) {
-    return failure.is_denied || failure.how == core::end_kind::cannot_heal;
 }
 
 // All are 0 if the cluster does not tell.
@@ -158,13 +152,6 @@ row_replay::claim claim_of(core::sql_history history, const offset_list& offsets
     return history == core::sql_history::same || is_adopted ? own_keys : all_if_input_is_whole;
 }
 
-std::size_t count_partitions(const std::vector<kafka::topic_info>& topics) {
-    std::size_t out = 0;
-    for (const auto& each : topics)
-        out += each.partitions.size();
-    return out;
-}
-
 // True also if the cluster does not tell.
 std::expected<bool, run_end> any_may_exist(const task_setup& setup,
                                            const std::vector<std::string>& topics) {
@@ -182,62 +169,6 @@ std::vector<std::string> own_outputs(const task_setup& setup) {
         if (!each.to.empty() && std::ranges::count(shared, each.to) == 0) out.push_back(each.to);
     }
     return out;
-}
-
-std::string remedy(const task_setup& setup, const row_replay& replay) {
-    std::string out;
-    if (const auto shared = replay.shared_output(); !shared.empty())
-        out =
-            fmt::format("another component writes \"{}\" too, so set another `to`; then ", shared);
-    if (const auto count = replay.count_unknown_keys();
-        count > 0 && out.empty() && replay.shortened_table().empty()) {
-        out = fmt::format(
-            "{} of these rows have keys that the input lacks, so if another program or pipeline "
-            "writes them, stop the transform and set its offsets by REST to keep them, or set "
-            "another `to`; then ",
-            count);
-    }
-    if (!setup.component->from_beginning) out += "set start = \"beginning\"; then ";
-    if (const auto& grown = replay.grown_table(); !grown.empty())
-        out += fmt::format(
-            "\"{}\" has gained partitions, so its records have no order: stop its writer, delete "
-            "that topic and reset the writer; then ",
-            grown);
-    else if (const auto& table = replay.shortened_table(); !table.empty())
-        out += fmt::format("write all rows of \"{}\" again with `weir snapshot`; then ", table);
-    auto reset = "run " + reset_command(setup);
-    if (const auto& output = replay.shortened_output(); replay.is_edited() && !output.empty())
-        reset +=
-            fmt::format(", and then reset the views and Postgres sinks that read \"{}\"", output);
-    if (replay.misfit().empty()) return out + reset;
-    return fmt::format(
-        "the SQL does not fit earlier records, so write all rows again with `weir snapshot`; then "
-        "restart the task. If the problem stays, set missing_columns = \"null\"; then {}{}",
-        out, reset);
-}
-
-// Empty if the outputs agree with the SQL.
-std::string finding(const task_setup& setup, const row_replay& replay) {
-    const bool is_edited = replay.is_edited();
-    if (is_edited && !replay.shortened_table().empty())
-        return "the transform was edited or one of its topics was deleted, and the output may have "
-               "rows of the former SQL or lack rows of this one; retention has removed the records "
-               "that would show it";
-    if (is_edited && !replay.shortened_output().empty())
-        return "the transform was edited, and retention has removed records of its output, so its "
-               "readers may have rows of the former SQL that a reset cannot delete";
-    auto found = replay.differences();
-    if (!setup.component->from_beginning) found.missing = 0;
-    if (found == core::row_comparison::differences()) return {};
-    if (found.surplus == 0 && found.changed == 0)
-        return fmt::format("the output lacks {} rows that this SQL computes", found.missing);
-    std::string_view other_cause = is_edited ? "" : " or of a deleted input";
-    if (!replay.grown_table().empty()) other_cause = " or of outdated records";
-    if (!replay.shared_output().empty()) other_cause = " or of another component";
-    return fmt::format(
-        "the output has rows of former SQL{}: {} that this SQL leaves out and {} with other "
-        "values, and it lacks {}",
-        other_cause, found.surplus, found.changed, found.missing);
 }
 
 }  // namespace
@@ -281,7 +212,7 @@ read_result former_rows::watch_outputs() {
     }
     if (question_.is_open() || base::steady_ms() < ask_at_ms_) return {};
     ask_at_ms_ = base::steady_ms() + id_check_interval_ms;
-    if (problem_.empty() && count_partitions(partitioned_outputs()) > output_partition_count_) {
+    if (problem_.empty() && growth_.has_more_partitions(output_ids_)) {
         if (auto done = find_grown_output(); !done) return done;
         if (!problem_.empty()) return std::unexpected(may_heal("an output has gained partitions"));
     }
@@ -339,38 +270,10 @@ read_result former_rows::check() {
     return done;
 }
 
-// Empty unless the results reach a view or a Postgres sink.
-std::vector<kafka::topic_info> former_rows::partitioned_outputs() const {
-    std::vector<kafka::topic_info> out;
-    const auto& ask = setup_.options->feeds_a_table;
-    const auto listing = ask && ask(setup_.component->name) ? setup_.topics->latest() : nullptr;
-    if (!listing) return out;
-    std::ranges::copy_if(listing->topics, std::back_inserter(out), [this](const auto& each) {
-        return each.partitions.size() > 1 && output_ids_.contains(each.name);
-    });
-    return out;
-}
-
-// Unlike those of a capture or a view, these results have no order across partitions.
 read_result former_rows::find_grown_output() {
-    const auto outputs = partitioned_outputs();
-    output_partition_count_ = count_partitions(outputs);
-    if (outputs.empty()) return {};
-    cut_input cluster(setup_, {});
-    if (auto connected = cluster.connect(); !connected) return connected;
-    partition_growth growth(setup_);
-    for (const auto& each : outputs) {
-        const auto has_grown = growth.has_grown(cluster, each);
-        if (!has_grown && !is_lasting(has_grown.error())) return std::unexpected(has_grown.error());
-        if (!has_grown.value_or(false)) continue;
-        problem_ = fmt::format(
-            "the topic {} has gained partitions, so a reader that lags or starts anew may take a "
-            "row's old record for the newest; if retention has removed records of the input, run "
-            "`weir snapshot`; then set `partitions` to the new number, stop the transform, delete "
-            "the topic, run {}, and reset its readers",
-            each.name, reset_command(setup_));
-        break;
-    }
+    auto found = growth_.find_problem(output_ids_);
+    if (!found) return std::unexpected(found.error());
+    problem_ = std::move(*found);
     return {};
 }
 
@@ -414,16 +317,16 @@ read_result former_rows::compare_rows(const offset_list& offsets) {
         core::raise_offset(consumed, name, each.offset);
     row_replay replay(setup_, claim_of(history_, offsets));
     auto done = replay.open();
-    if (done && !replay.has_tables()) {
+    if (done && (!replay.has_tables() || !replay.unwrapped_outputs().empty())) {
         awaits_input_ = replay.lacks_input().value_or(false);
-        const bool was_found = has_inputs_word(offsets, core::unordered_inputs);
-        return is_edited && !was_found ? read_result() : check_unwrapped_input();
+        if (!is_edited || has_inputs_word(offsets, core::unordered_inputs))
+            done = check_unwrapped_input();
+        if (!done || !problem_.empty() || !replay.has_tables()) return done;
     }
     if (done) done = replay.compare(skips_input ? std::nullopt : std::optional(consumed));
     if (done) {
         if (only_surplus_counts_ && replay.differences().surplus == 0) return {};
-        const auto found = finding(setup_, replay);
-        if (!found.empty()) problem_ = found + "; " + remedy(setup_, replay);
+        problem_ = replay_problem(setup_, replay);
         return {};
     }
     if (!is_lasting(done.error())) return done;
@@ -493,7 +396,7 @@ read_result delete_former_rows(const task_setup& setup, row_replay::deadline unt
         history = core::sql_history::unstarted;
     const bool is_edited = history == core::sql_history::edited;
     row_replay replay(setup, claim_of(history, *offsets), until);
-    auto done = replay.open();
+    auto done = replay.open(row_replay::unwrapped::is_stream);
     if (done && replay.has_tables()) done = replay.compare(std::nullopt);
     if (!done) return is_edited || !is_lasting(done.error()) ? done : read_result();
     // The next run would fail at that record, and never write the deleted rows again.

@@ -8,13 +8,14 @@
 
 #include "connect/worker/core/sql_stamp.hpp"
 #include "connect/worker/group_reader.hpp"
+#include "connect/worker/output_growth.hpp"
 #include "connect/worker/topic_ids.hpp"
 
 namespace weir::connect::worker {
 
 class former_rows {
   public:
-    explicit former_rows(const task_setup& setup) : setup_(setup) {}
+    explicit former_rows(const task_setup& setup) : setup_(setup), growth_(setup) {}
 
     // Before the task joins its group. After an edit it reads the tables and the outputs.
     read_result check();
@@ -41,17 +42,16 @@ class former_rows {
 
   private:
     read_result find_view_rows();
-    std::vector<kafka::topic_info> partitioned_outputs() const;
     read_result find_grown_output();
     read_result check_unwrapped_input();
     read_result compare_rows(const std::vector<kafka::group_offset>& offsets);
     std::string find_deleted_output(const topic_ids& now);
 
     const task_setup& setup_;
+    output_growth growth_;
     topic_ids output_ids_;
-    topic_ids input_ids_;                     // as this run first saw them
-    std::size_t output_partition_count_ = 0;  // of partitioned_outputs(), at the start
-    std::string former_offsets_;              // of the topics that earlier SQL has read
+    topic_ids input_ids_;         // as this run first saw them
+    std::string former_offsets_;  // of the topics that earlier SQL has read
     std::string inputs_word_;
     side_question<topic_ids> question_;
     std::int64_t ask_at_ms_ = 0;

@@ -4,9 +4,10 @@
 
 #include "base/text/glob.hpp"
 #include "base/time/clock.hpp"
-#include "connect/data/generated_key.hpp"
 #include "connect/kafka/builtin/partitioner.hpp"
 #include "connect/kafka/record_views.hpp"
+#include "connect/worker/table_records.hpp"
+#include "connect/worker/unwrapped_remains.hpp"
 
 namespace weir::connect::worker {
 namespace {
@@ -84,12 +85,12 @@ bool partition_growth::take_restart() {
 }
 
 bool partition_growth::is_change(const kafka::message& record) {
-    const auto key = kafka::optional_text(record.key);
-    if (!key || !record.value || key->starts_with(data::generated_key_prefix)) return false;
+    if (!record.value || !is_row_key(kafka::optional_text(record.key))) return false;
     memory_.clear();
     const auto stored = kafka::topic_record_of(record, memory_);
     const auto change = decoder_.decode(stored, memory_).change;
-    return !change.empty() && std::string_view("crud").contains(change);
+    if (change.empty()) return is_unwrapped_table(setup_, std::string(record.topic));
+    return std::string_view("crud").contains(change);
 }
 
 std::expected<bool, run_end> partition_growth::has_grown(cut_input& cluster,

@@ -23,4 +23,10 @@ struct record_range {
 read_result scan_records(const task_setup& setup, cut_input& cluster, const record_range& range,
                          const std::function<bool(const kafka::message&)>& visit);
 
+// Whether a retry would fail too. A transform can run without the right to read its outputs, and
+// without schemas for old records.
+inline bool is_lasting(const run_end& failure) {
+    return failure.is_denied || failure.how == core::end_kind::cannot_heal;
+}
+
 }  // namespace weir::connect::worker

@@ -12,6 +12,7 @@
 #include "connect/kafka/record_views.hpp"
 #include "connect/worker/group_offsets.hpp"
 #include "connect/worker/partition_records.hpp"
+#include "connect/worker/table_records.hpp"
 #include "connect/worker/view_state.hpp"
 
 namespace weir::connect::worker {
@@ -226,12 +227,7 @@ void replaced_rows::report() const {
     const auto found =
         std::ranges::find_if(notes_, [](const auto& each) { return each.second.has_remains; });
     // In a topic that is not compacted, the remaining rows expire.
-    const auto are_rows_kept = [this] {
-        const auto& feeds_a_table = setup_.options->feeds_a_table;
-        return setup_.component->compact ||
-               (feeds_a_table && feeds_a_table(setup_.component->name));
-    };
-    if (found == notes_.end() || !are_rows_kept())
+    if (found == notes_.end() || (!setup_.component->compact && !feeds_a_table(setup_)))
         return setup_.control->set_partial_trouble(former_.problem());
     setup_.control->set_partial_trouble(fmt::format(
         "a new snapshot has replaced the rows of \"{}\", but the topic has several partitions or "

@@ -8,10 +8,11 @@
 #include "base/time/clock.hpp"
 #include "connect/converters/converter.hpp"
 #include "connect/data/column_types.hpp"
-#include "connect/data/generated_key.hpp"
 #include "connect/kafka/record_views.hpp"
 #include "connect/worker/partition_growth.hpp"
+#include "connect/worker/table_records.hpp"
 #include "connect/worker/topic_patterns.hpp"
+#include "connect/worker/unwrapped_remains.hpp"
 #include "connect/worker/view_state.hpp"
 
 namespace weir::connect::worker {
@@ -20,10 +21,6 @@ namespace {
 // Enough to pass tombstones, which do not always show what they belong to.
 constexpr std::int64_t sampled_records = 100;
 constexpr std::int64_t tombstones_per_commit = 10'000;
-
-bool is_row_key(std::optional<std::string_view> key) {
-    return key && !key->starts_with(data::generated_key_prefix);
-}
 
 std::int64_t consumed_end(const std::optional<core::partition_offsets>& consumed,
                           const core::partition_name& partition) {
@@ -88,11 +85,12 @@ bool row_replay::is_change(const kafka::message& message) {
     return decoded.is_of_view || !decoded.change.empty();
 }
 
-std::expected<std::optional<bool>, run_end> row_replay::has_changes(const std::string& topic) {
+std::expected<std::optional<bool>, run_end> row_replay::has_changes(const std::string& topic,
+                                                                    bool is_unwrapped) {
     std::optional<bool> out;
     std::int64_t count = 0;
     const auto visit = [&](const kafka::message& message) {
-        out = is_row_key(kafka::optional_text(message.key)) && is_change(message);
+        out = is_row_key(kafka::optional_text(message.key)) && (is_unwrapped || is_change(message));
         return !*out && ++count < sampled_records;
     };
     for (const auto& each : partitions_of({topic})) {
@@ -103,26 +101,33 @@ std::expected<std::optional<bool>, run_end> row_replay::has_changes(const std::s
     return out;
 }
 
+std::expected<bool, run_end> row_replay::has_expired_records(
+    const core::partition_name& partition) {
+    const auto range = offsets_of(cluster_, partition);
+    if (!range) return std::unexpected(range.error());
+    return range->begin > 0;
+}
+
 // If all records have expired, the results still show what they were made of. If those have expired
 // too, the kind of the topic's writer decides.
-std::expected<bool, run_end> row_replay::is_table(const std::string& topic) {
-    auto found = has_changes(topic);
+std::expected<bool, run_end> row_replay::is_table(const std::string& topic, bool is_unwrapped) {
+    auto found = has_changes(topic, is_unwrapped);
     for (const auto& each : setup_.component->routes) {
-        if (found && !*found && base::glob_matches(each.from, topic)) found = has_changes(each.to);
+        if (found && !*found && base::glob_matches(each.from, topic))
+            found = has_changes(each.to, is_unwrapped);
     }
     if (!found) return std::unexpected(found.error());
     if (*found) return **found;
     const auto& ask = setup_.options->users_of;
-    if (!ask || !ask(setup_.component->name, topic).has_captured_events) return false;
+    const bool has_events = ask && ask(setup_.component->name, topic).has_captured_events;
+    if (!has_events && !is_unwrapped) return false;
     for (const auto& each : partitions_of({topic})) {
-        const auto range = offsets_of(cluster_, each);
-        if (!range) return std::unexpected(range.error());
-        if (range->begin > 0) return true;
+        if (auto has_expired = has_expired_records(each); has_expired != false) return has_expired;
     }
     return false;
 }
 
-read_result row_replay::open() {
+read_result row_replay::open(unwrapped rows) {
     if (!setup_.options->streams) return {};
     const auto definition = avro_.definition();
     auto made = setup_.options->streams(definition);
@@ -136,16 +141,22 @@ read_result row_replay::open() {
     const auto routes = transform_->routes();
     for (const auto& topic : topics_) {
         if (!is_subscribed(topic.name, *setup_.component)) continue;
-        const auto has_rows = is_table(topic.name);
+        const bool is_unwrapped =
+            rows == unwrapped::is_table && is_unwrapped_table(setup_, topic.name);
+        const auto has_rows = is_table(topic.name, is_unwrapped);
         if (!has_rows) return std::unexpected(has_rows.error());
         for (const auto& each : routes) {
             if (!base::glob_matches(each.from, topic.name)) continue;
             const bool is_view = *has_rows && !each.is_log;
             (is_view ? outputs_ : event_outputs_).insert(each.to);
             if (is_view) tables_.insert(topic.name);
+            if (is_view && is_unwrapped) unwrapped_outputs_.insert(each.to);
         }
     }
-    std::erase_if(outputs_, [this](const auto& each) { return event_outputs_.contains(each); });
+    for (const auto& each : event_outputs_) {
+        outputs_.erase(each);
+        unwrapped_outputs_.erase(each);
+    }
     if (outputs_.empty()) tables_.clear();
     return {};
 }
@@ -156,7 +167,7 @@ std::expected<bool, run_end> row_replay::lacks_input() {
     };
     if (std::ranges::any_of(topics_, is_input)) return false;
     for (const auto& each : setup_.component->routes) {
-        const auto found = has_changes(each.to);
+        const auto found = has_changes(each.to, feeds_a_table(setup_));
         if (!found) return std::unexpected(found.error());
         if (found->value_or(false)) return true;
     }
@@ -218,11 +229,13 @@ read_result row_replay::read_output(const core::partition_name& partition) {
     const bool claims_all =
         is_edited() || (claim_ == claim::all_if_input_is_whole && shortened_table_.empty());
     const auto of_views = claims_all && is_own ? always : if_input_has_key;
+    const bool is_unwrapped = unwrapped_outputs_.contains(topic) || unwrapped_outputs_.contains("");
     return scan({partition}, [&](const kafka::message& message) {
         const auto key = kafka::optional_text(message.key);
         if (!is_row_key(key)) return true;
-        rows_.add_published({topic, *key, kafka::optional_text(message.value)},
-                            message.value && is_change(message) ? of_views : never);
+        rows_.add_published(
+            {topic, *key, kafka::optional_text(message.value)},
+            message.value && (is_unwrapped || is_change(message)) ? of_views : never);
         return true;
     });
 }
@@ -241,9 +254,9 @@ read_result row_replay::compute_table(const kafka::topic_info& table,
     }
     for (const auto& is_wanted : passes) {
         for (const auto& each : partitions_of({table.name})) {
-            const auto range = offsets_of(cluster_, each);
-            if (!range) return std::unexpected(range.error());
-            if (range->begin > 0) shortened_table_ = table.name;
+            const auto has_expired = has_expired_records(each);
+            if (!has_expired) return std::unexpected(has_expired.error());
+            if (*has_expired) shortened_table_ = table.name;
             auto done =
                 compute({each, 0, consumed_end(consumed, each), 0}, ++origin_count_, is_wanted);
             if (!done) return done;
@@ -259,9 +272,9 @@ read_result row_replay::compare(const std::optional<core::partition_offsets>& co
         if (auto done = compute_table(each, consumed); !done) return done;
     }
     for (const auto& each : partitions_of(outputs_)) {
-        const auto range = offsets_of(cluster_, each);
-        if (!range) return std::unexpected(range.error());
-        if (range->begin > 0) shortened_output_ = each.first;
+        const auto has_expired = has_expired_records(each);
+        if (!has_expired) return std::unexpected(has_expired.error());
+        if (*has_expired) shortened_output_ = each.first;
         if (auto done = read_output(each); !done) return done;
     }
     for (const auto& each : partitions_of(tables_)) {

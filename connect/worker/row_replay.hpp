@@ -1,6 +1,7 @@
 // row_replay: runs stateless SQL over the tables among its inputs again, and compares the results
 // with the rows of its outputs. An input is a table if its records are changes, as those of a
-// capture or a view are. The functions block while they wait for the cluster.
+// capture or a view are, or unwrapped rows of a capture. The functions block while they wait for
+// the cluster.
 #pragma once
 
 #include <set>
@@ -26,9 +27,12 @@ class row_replay {
     row_replay(const task_setup& setup, claim rows, deadline until = deadline::max());
 
     bool is_edited() const { return claim_ == claim::all_rows; }
+    enum class unwrapped : std::uint8_t { is_table, is_stream };
     // Finds the tables, and the outputs that have only their rows.
-    read_result open();
+    read_result open(unwrapped rows = unwrapped::is_table);
     bool has_tables() const { return !tables_.empty(); }
+    // The outputs that have results of unwrapped rows. The empty name stands for computed topics.
+    const std::set<std::string>& unwrapped_outputs() const { return unwrapped_outputs_; }
     // Whether no input topic exists, although an output has rows.
     std::expected<bool, run_end> lacks_input();
     // Only the records below `consumed` count; without it, all do. Other tasks may run meanwhile.
@@ -54,8 +58,10 @@ class row_replay {
     std::vector<core::partition_name> partitions_of(const std::set<std::string>& topics) const;
     read_result scan(const record_range& range, const visitor& visit);
     // Nothing if the topic has no records.
-    std::expected<std::optional<bool>, run_end> has_changes(const std::string& topic);
-    std::expected<bool, run_end> is_table(const std::string& topic);
+    std::expected<std::optional<bool>, run_end> has_changes(const std::string& topic,
+                                                            bool is_unwrapped);
+    std::expected<bool, run_end> is_table(const std::string& topic, bool is_unwrapped);
+    std::expected<bool, run_end> has_expired_records(const core::partition_name& partition);
     bool is_change(const kafka::message& message);
     read_result compute(const record_range& range, std::optional<std::uint32_t> origin,
                         const visitor& is_wanted = {});
@@ -77,6 +83,7 @@ class row_replay {
     std::set<std::string> outputs_;
     // The outputs of streams and logs of changes. The empty name stands for computed topics.
     std::set<std::string> event_outputs_;
+    std::set<std::string> unwrapped_outputs_;
     std::string shortened_table_;
     std::string shortened_output_;
     std::string grown_table_;

@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
-#include "connect/data/column_types.hpp"
 #include "connect/pipeline/reader_masks.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
 #include "connect/worker/partition_records.hpp"
+#include "connect/worker/table_records.hpp"
 #include "connect/worker/view_state.hpp"
 
 namespace weir::connect::worker {
@@ -19,13 +19,6 @@ struct topic_start {
     bool is_whole_table = true;        // each partition begins at offset 0, with a captured row
 };
 
-bool is_captured_row(const kafka::message& record) {
-    return record.key && std::ranges::any_of(record.headers(), [](const auto& each) {
-               return each.key == data::types_header && each.value &&
-                      data::role_in(base::as_text(*each.value)) == data::record_role::captured;
-           });
-}
-
 std::expected<topic_start, run_end> read_start(const task_setup& setup, cut_input& cluster,
                                                const std::vector<kafka::topic_info>& topics,
                                                const std::string& name) {
@@ -34,7 +27,7 @@ std::expected<topic_start, run_end> read_start(const task_setup& setup, cut_inpu
     if (!out.exists) return out;
     const auto visit = [&](const kafka::message& record) {
         out.time_ms = std::min(out.time_ms, record.timestamp_ms);
-        out.is_whole_table &= record.offset == 0 && is_captured_row(record);
+        out.is_whole_table &= record.offset == 0 && record.key && is_captured(record);
         return false;
     };
     for (const auto each : topic->partitions) {
@@ -55,10 +48,21 @@ bool has_one_origin(const task_setup& setup, const data::stream_route& route) {
 
 }  // namespace
 
+bool is_unwrapped_table(const task_setup& setup, const std::string& topic) {
+    const auto& users_of = setup.options->users_of;
+    return users_of && users_of(setup.component->name, topic).has_unwrapped_rows &&
+           feeds_a_table(setup);
+}
+
+std::string unwrapped_remedy(const task_setup& setup, const std::string& output) {
+    return fmt::format("stop the transform, delete {}, run {}, and then reset its readers",
+                       output.empty() ? "its output topics" : "the topic " + output,
+                       reset_command(setup));
+}
+
 std::expected<unwrapped_remains, run_end> find_unwrapped_remains(const task_setup& setup) {
     unwrapped_remains out;
-    const auto& feeds_a_table = setup.options->feeds_a_table;
-    if (!feeds_a_table || !feeds_a_table(setup.component->name)) return out;
+    if (!feeds_a_table(setup)) return out;
     cut_input cluster(setup, {});
     if (auto connected = cluster.connect(); !connected) return std::unexpected(connected.error());
     const auto topics = cluster.list_topics();
@@ -75,9 +79,8 @@ std::expected<unwrapped_remains, run_end> find_unwrapped_remains(const task_setu
         if (output->time_ms >= input->time_ms) continue;
         out.problem = fmt::format(
             "the output has results from before \"{}\" was created, so its readers may keep rows "
-            "that the table lacks; stop the transform, delete the topic {}, run {}, and then reset "
-            "its readers",
-            route.from, route.to, reset_command(setup));
+            "that the table lacks; {}",
+            route.from, unwrapped_remedy(setup, route.to));
     }
     return out;
 }

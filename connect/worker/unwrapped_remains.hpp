@@ -1,10 +1,16 @@
 // unwrapped_remains: finds results that stateless SQL has made of unwrapped rows before their topic
-// was deleted. Unlike those of change events, they cannot be compared with the input row by row.
+// was deleted. They count even if a new snapshot has the same rows, because some readers add them.
 #pragma once
 
 #include "connect/worker/task_setup.hpp"
 
 namespace weir::connect::worker {
+
+// Whether an input or output of the transform holds a table of unwrapped rows. They are only a
+// stream unless the results reach a view or a Postgres sink.
+bool is_unwrapped_table(const task_setup& setup, const std::string& topic);
+// The steps that replace the results in `output`. A reset alone would add them again.
+std::string unwrapped_remedy(const task_setup& setup, const std::string& output);
 
 struct unwrapped_remains {
     std::string problem = {};   // empty if there are none

@@ -392,25 +392,76 @@ def computed_topic_keeps_rows_after_a_new_snapshot(views):
     views.blocked(view, "deleted rows may stay in the output")
 
 
-@full_scenario
-def unwrapped_input_is_created_again(views):
+def copy_of_unwrapped(views, sql="select id, n from items"):
     views.capture = {"smt": [{"type": "ExtractNewRecordState"}]}
-    view = copy_of_some(views, "select id, n from items")
+    return copy_of_some(views, sql)
+
+
+def recreate_items_without_a_row(views):
     with stopped(views, "shop"):
         views.source("delete from items where id = 3")
         views.admin.delete_topics(["items"])["items"].result()
         reset(views, "shop")
+
+
+def replacing_the_output_mends(views, view, expected):
+    with stopped(views, "some"):
+        views.admin.delete_topics(["some"])["some"].result()
+        reset(views, "some")
+    reset(views, "copy")
+    views.expect('select count(*), max(id) from "some"', expected)
+    views.until(lambda: not views.problems(view), "no problem")
+
+
+@full_scenario
+def edited_sql_over_unwrapped_rows(views):
+    view = copy_of_unwrapped(views)
+    views.more = views.more.replace(view.sql, LOW)
+    views.run()
+    views.blocked(view, "4 that this SQL leaves out.*delete the topic some.*reset its readers")
+    reset(views, "some")
+    views.blocked(view, "4 that this SQL leaves out")
+    replacing_the_output_mends(views, view, (5, 5))
+
+
+@full_scenario
+def harmless_edit_over_unwrapped_rows(views):
+    view = copy_of_unwrapped(views)
+    views.more = views.more.replace(view.sql, view.sql + " where id > 0")
+    views.run()
+    views.source("insert into items values (10)")
+    views.expect('select max(id) from "some"', 10)
+    assert not views.problems(view)
+
+
+@full_scenario
+def output_of_unwrapped_rows_is_deleted(views):
+    view = copy_of_unwrapped(views)
+    delete_topic(views, "some")
+    views.blocked(view, "lacks 9 rows.*weir reset some")
+    views.source("insert into items values (10)")
+    views.until(lambda: published_ids(views) == [10], "the new output")
+    replacing_the_output_mends(views, view, (10, 10))
+
+
+@full_scenario
+def unwrapped_input_of_timestamped_sql_is_created_again(views):
+    view = copy_of_unwrapped(views, "select id, n, now() as _timestamp from items")
+    recreate_items_without_a_row(views)
+    views.blocked(view, "deleted input.*delete the topic some")
+    replacing_the_output_mends(views, view, (8, 9))
+
+
+@full_scenario
+def unwrapped_input_is_created_again(views):
+    view = copy_of_unwrapped(views)
+    recreate_items_without_a_row(views)
     for row in (10, 11):
         views.blocked(view, 'from before "items" was created.*weir reset some')
         views.source(f"insert into items values ({row})")
         views.expect('select max(id) from "some"', row)
         views.crash_weir()
-    with stopped(views, "some"):
-        views.admin.delete_topics(["some"])["some"].result()
-        reset(views, "some")
-    reset(views, "copy")
-    views.expect('select count(*), max(id) from "some"', (10, 11))
-    views.until(lambda: not views.problems(view), "no problem")
+    replacing_the_output_mends(views, view, (10, 11))
 
 
 @full_scenario

@@ -62,6 +62,8 @@ TEST(shape_of, is_one_table_only_for_one_writer_with_fixed_fields) {
     const auto second = filter("clicks", "a");
     EXPECT_EQ(shape_of({&source, &all_columns}, "a"), one_table);
     EXPECT_EQ(shape_of({&source, &all_columns, &second}, "a"), unknown);
+    const auto computed = filter("clicks", "");
+    EXPECT_EQ(shape_of({&source, &computed}, "db.public.orders"), one_table);
     EXPECT_EQ(shape_of({&events}, "b"), unknown);
     events.stream.sql = "SELECT id * 2, _value AS text FROM clicks";
     EXPECT_EQ(shape_of({&events}, "b"), one_table);
