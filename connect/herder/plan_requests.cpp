@@ -113,8 +113,8 @@ void name_derived_topics(const pipeline::component_list& all, const pipeline::co
                      "compaction, in state topics; a view "
                      "can write them into new results",
                      base::join(topics, ", ")),
-         fmt::format("after the source's topics, delete these too; then reset {}, and last the "
-                     "sinks",
+         fmt::format("after the source's topics, delete those that have such a column; then reset "
+                     "their writers among {}, and last the sinks",
                      base::join(names, ", "))});
 }
 

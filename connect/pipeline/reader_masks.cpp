@@ -184,14 +184,16 @@ std::string check_field(const component& sink, const topic_field& field,
                         const std::string& column) {
     if (sink.kind != component_kind::sink || !reads_topic(sink, field.topic)) return {};
     const auto hidden = hidden_inputs(sink, field.topic);
-    const auto lost = column == "*" ? hidden.begin() : std::ranges::find(hidden, column);
+    const bool has_whole_record = column == "_value";
+    const auto lost =
+        column == "*" || has_whole_record ? hidden.begin() : std::ranges::find(hidden, column);
     if (lost == hidden.end()) return {};
     // A whole row keeps the names of its columns.
     if (field.name == "_value" && column == "*") return {};
     if (field.name == "_key" && hides_key_field(sink, *lost)) return {};
     // These outputs are no fields of the value, so its mask misses them.
     constexpr std::string_view parts[] = {"_headers", "_key", "_topic", "_value"};
-    const bool is_field = std::ranges::count(parts, field.name) == 0;
+    const bool is_field = has_whole_record || std::ranges::count(parts, field.name) == 0;
     if (is_field && std::ranges::count(hidden, field.name) > 0) return {};
     return fmt::format("sink.{} hides \"{}\" in {}, but would write its values as \"{}\"; {}",
                        sink.name, *lost, field.topic, field.name,

@@ -72,6 +72,17 @@ def computed_column_in_place_of_a_hidden_one_stops_the_sinks(sync):
 
 
 @full_scenario
+def second_output_of_a_hidden_alias_is_refused(sync):
+    readers = sinks(sync, "out", mask("contact"))
+    start(sync, with_sql(sync, "email as contact") + readers)
+    for more, field in (("email", "email"), ("*", "email"), ("_value", "_value")):
+        sync.reload(with_sql(sync, f"email as contact, {more}") + readers)
+        problem(sync, "t", f'hides "contact" in out, but would write its values as "{field}"')
+        sync.reload(with_sql(sync, "email as contact") + readers)
+        wait_for(lambda: not sync.weir.trace("t"), SECONDS, "the former SQL runs")
+
+
+@full_scenario
 def rename_by_one_of_two_sources_stops_the_sinks(sync):
     def sources(*steps):
         return (capture(sync, topic="{table}", tables=["public.users"], smt=[UNWRAP, *steps]) +

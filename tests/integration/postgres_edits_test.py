@@ -111,7 +111,7 @@ def rows_that_changed_without_events_are_a_problem_without_repairs(sync):
     edit(sync, NO_REPAIR, EVOLVING)
     is_right(sync)
     sync.source("alter table items alter id type bigint using id + 10")
-    problem(sync, "shop", "public.items have changed without events.*weir reset shop")
+    problem(sync, "shop", "public.items may have changed without events.*weir reset shop")
     reset_mends(sync)
 
 

@@ -7,9 +7,23 @@
 namespace weir::transforms::sql {
 namespace {
 
+// A column as the statement names it. In a join, the qualifier tells namesakes apart.
+struct reference {
+    std::string qualifier;  // may be empty
+    std::string name;
+
+    auto operator<=>(const reference&) const = default;
+    bool may_be(const reference& other) const {
+        const bool is_other_table =
+            !qualifier.empty() && !other.qualifier.empty() && qualifier != other.qualifier;
+        return !is_other_table && (name == other.name || other.name == "*");
+    }
+};
+
 struct output_origins {
     std::string name;
-    std::set<std::string> columns;  // those that the output shows
+    std::set<std::string> columns;     // those that the output shows
+    std::set<reference> sources = {};  // the same, without the outputs of inner selects
 };
 using output_list = std::vector<output_origins>;
 
@@ -67,7 +81,12 @@ bool shows_argument(const syntax_node& node, std::size_t index) {
 }
 
 bool is_whole_record(std::string_view column) {
-    return column == "_value" || column == "_before";
+    return column == "_value" || column == "_value_bytes" || column == "_before";
+}
+
+reference reference_of(const syntax_node& column) {
+    const auto& names = column.names;
+    return {names.size() > 1 ? names[names.size() - 2] : "", names.back()};
 }
 
 // The column that `_value::jsonb -> 'after' ->> 'email'` shows; empty for other expressions.
@@ -103,12 +122,13 @@ class origin_finder {
             if (value.kind == node_kind::column && value.names.back() == "*") {
                 if (out.size() < outputs_max)
                     out.insert(out.end(), from.outputs.begin(), from.outputs.end());
+                if (from.has_topics) out.push_back({"*", {}, {reference_of(value)}});
             } else if (each.name == "_value" && builds_object(value)) {
                 for (std::size_t index = 1; index < value.arguments.size(); index += 2)
-                    out.push_back({value.arguments[index - 1].text,
-                                   shown_columns(value.arguments[index], from)});
+                    out.push_back(
+                        origins_of(value.arguments[index - 1].text, value.arguments[index], from));
             } else {
-                out.push_back({output_name(each), shown_columns(value, from)});
+                out.push_back(origins_of(output_name(each), value, from));
             }
         }
         out.resize(std::min(out.size(), outputs_max));
@@ -119,6 +139,7 @@ class origin_finder {
     struct from_items {
         std::set<std::string> names;
         output_list outputs;  // of those that are selects
+        bool has_topics = false;
     };
 
     // A UNION matches its outputs by position.
@@ -126,6 +147,8 @@ class origin_finder {
         for (std::size_t index = 0; index < branch.size(); ++index) {
             if (index == into.size()) into.push_back({branch[index].name, {}});
             into[index].columns.insert(branch[index].columns.begin(), branch[index].columns.end());
+            if (index + 1 == into.size() && into[index].sources.empty())
+                into[index].sources = branch[index].sources;
         }
     }
 
@@ -133,6 +156,7 @@ class origin_finder {
         for (const auto& each : items) {
             add_items(each.group, into);
             into.names.insert(each.alias.empty() ? each.name : each.alias);
+            into.has_topics |= !each.select && each.group.empty();
             auto outputs = each.select ? of_select(*each.select) : output_list();
             for (std::size_t index = 0; index < std::min(outputs.size(), each.columns.size());
                  ++index)
@@ -142,8 +166,10 @@ class origin_finder {
     }
 
     // It does not recurse into arguments, because a chain of || may be very long.
-    std::set<std::string> shown_columns(const syntax_node& value, const from_items& from) {
+    output_origins origins_of(std::string output, const syntax_node& value,
+                              const from_items& from) {
         std::set<std::string> out;
+        std::set<reference> sources;
         for (std::vector pending = {&value}; !pending.empty();) {
             const auto& node = *pending.back();
             pending.pop_back();
@@ -161,11 +187,15 @@ class origin_finder {
             const bool is_row =
                 &node != &value && node.names.size() == 1 && from.names.contains(name);
             out.insert(is_row || is_whole_record(name) ? "*" : name);
+            if (std::ranges::count(from.outputs, name, &output_origins::name) == 0)
+                sources.insert(reference_of(node));
             for (const auto& each : from.outputs) {
-                if (each.name == name) out.insert(each.columns.begin(), each.columns.end());
+                if (each.name != name) continue;
+                out.insert(each.columns.begin(), each.columns.end());
+                sources.insert(each.sources.begin(), each.sources.end());
             }
         }
-        return out;
+        return {std::move(output), std::move(out), std::move(sources)};
     }
 
     std::map<const select_statement*, output_list> found_;
@@ -176,10 +206,24 @@ class origin_finder {
 std::vector<std::pair<std::string, std::string>> aliases_of(const select_statement& statement) {
     origin_finder finder;
     std::set<std::pair<std::string, std::string>> out;
-    for (const auto& [name, columns] : finder.of_select(statement)) {
+    const auto& outputs = finder.of_select(statement);
+    for (const auto& [name, columns, sources] : outputs) {
         for (const auto& each : columns) {
             if (each != name) out.emplace(each, name);
         }
+        if (sources.size() != 1 || name == "*" || name == sources.begin()->name) continue;
+        // A sink may know the value only by this alias, so the other outputs with it count too.
+        const auto& source = *sources.begin();
+        for (const auto& other : outputs) {
+            const auto shows_it = [&](const reference& each) { return source.may_be(each); };
+            if (other.name == name || std::ranges::none_of(other.sources, shows_it)) continue;
+            if (other.name != "*" || !is_whole_record(source.name))
+                out.emplace(name, other.name == "*" ? source.name : other.name);
+        }
+    }
+    // Without AS, this is an ordinary field that holds the whole record.
+    for (const auto& each : statement.outputs) {
+        if (each.name.empty() && output_name(each) == "_value") out.emplace("_value", "_value");
     }
     return {out.begin(), out.end()};
 }

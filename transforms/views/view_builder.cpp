@@ -349,7 +349,13 @@ void view_builder::reopen_windows() {
     context.reopened_us = std::min(state_.ledger.open_us, context.closed_us);
     context.reopened.clear();
     if (!plan_) return;
-    if (context.reopened_us != context.closed_us) context.reopened = added_windows(*plan_, before);
+    auto& former = state_.ledger.former_windows;
+    for (const auto& each : before.fixed) {
+        if (std::ranges::count(windows_.fixed, each) == 0) former[each] = context.closed_us;
+    }
+    auto added = added_windows(*plan_, before);
+    context.reopened_us = std::max(context.reopened_us, published_until(*plan_, added, former));
+    if (context.reopened_us != context.closed_us) context.reopened = std::move(added);
 }
 
 void view_builder::note_published() {

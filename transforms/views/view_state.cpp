@@ -126,6 +126,11 @@ void view_state::write_ledger(std::string& to) const {
     append_bytes(ledger.options, to);
     append_names(ledger.lost_inputs, to);
     append_number(ledger.settled_us, to);
+    append_number(std::ssize(ledger.former_windows), to);
+    for (const auto& [text, closed_us] : ledger.former_windows) {
+        append_bytes(text, to);
+        append_number(closed_us, to);
+    }
 }
 
 void view_state::read_ledger(value_reader& from) {
@@ -155,6 +160,10 @@ void view_state::read_ledger(value_reader& from) {
     ledger.options = from.bytes();
     ledger.lost_inputs = read_names(from);
     ledger.settled_us = from.number();
+    for (auto count = from.rest().empty() ? 0 : from.count(); count > 0; --count) {
+        const std::string text(from.bytes());
+        ledger.former_windows[text] = from.number();
+    }
 }
 
 result<void> view_state::read_stored(std::string_view description) {

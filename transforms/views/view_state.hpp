@@ -71,6 +71,8 @@ struct view_ledger {
     name_list lost_inputs;  // an edit has discarded the state that included their records
     // The watermark that closes the events from before the last edit of a join's interval.
     std::int64_t settled_us = data::no_time;
+    // For each fixed window that an edit has removed, the watermark up to which it was published.
+    std::map<std::string, std::int64_t> former_windows;
 };
 
 struct view_state {

@@ -107,6 +107,19 @@ std::vector<std::string> added_windows(const plan& of, const window_list& before
     return out;
 }
 
+std::int64_t published_until(const plan& of, const std::vector<std::string>& added,
+                             const std::map<std::string, std::int64_t>& former) {
+    auto out = INT64_MAX;
+    for (const auto& each : of.nodes) {
+        const auto& text = each.window.spec.text;
+        if (!is_closing_window(each) || std::ranges::count(added, text) == 0) continue;
+        const auto found = former.find(text);
+        if (found == former.end() || !feeds_stream(of, each)) return data::no_time;
+        out = std::min(out, found->second);
+    }
+    return out == INT64_MAX ? data::no_time : out;
+}
+
 // Edited nodes are paired with the former bounds of their kind in the order of the SQL.
 void set_former_bounds(plan& of, const window_list& before, std::int64_t closed_us) {
     auto unpaired = before.moving;

@@ -1,6 +1,8 @@
 // window_history: which windows a plan has, so that an edit can tell which ones are new. Pure.
 #pragma once
 
+#include <map>
+
 #include "transforms/views/plan/plan.hpp"
 
 namespace weir::transforms::views {
@@ -18,6 +20,10 @@ struct window_list {
 window_list windows_of(const plan& of);
 // The definitions of the plan's windows that have published no results yet.
 std::vector<std::string> added_windows(const plan& of, const window_list& before);
+// The watermark up to which all `added` windows were published before an earlier edit removed them;
+// no_time if one is new. It is no_time for a table too, whose rows that edit may have replaced.
+std::int64_t published_until(const plan& of, const std::vector<std::string>& added,
+                             const std::map<std::string, std::int64_t>& former);
 // Gives each session and interval join the bounds under which its results were published, up to the
 // watermark `closed_us`. A result that is a table needs none, because a rebuild replaces its rows.
 void set_former_bounds(plan& of, const window_list& before, std::int64_t closed_us);

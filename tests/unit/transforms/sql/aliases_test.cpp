@@ -41,6 +41,13 @@ TEST(aliases_of, follow_the_whole_record_and_its_members) {
     EXPECT_EQ(aliases("SELECT _value::jsonb -> 'after' AS x, doc ->> 'a' AS y FROM t"), "*>x ");
 }
 
+TEST(aliases_of, pair_an_alias_with_other_outputs_of_its_value) {
+    EXPECT_EQ(aliases("SELECT c.a AS x, a, lower(c.a) AS y FROM c"), "a>x a>y x>a x>y y>a y>x ");
+    EXPECT_EQ(aliases("SELECT c.a AS x, s.a AS y, s.* FROM c, s"), "a>x a>y y>a ");
+    EXPECT_EQ(aliases("SELECT x, y FROM (SELECT a AS x, a AS y FROM t) q"), "a>x a>y x>y y>x ");
+    EXPECT_EQ(aliases("SELECT a, _value FROM t"), "*>_value _value>_value ");
+}
+
 TEST(aliases_of, need_little_memory_for_nested_stars) {
     std::string sql = "SELECT a AS b FROM t";
     for (int level = 0; level < 40; ++level)

@@ -68,6 +68,16 @@ TEST(edited_windows, shorter_ones_count_the_events_of_the_open_window) {
     EXPECT_THAT(send_times(view, {1010}), ElementsAre("1000 {'n':1}"));
 }
 
+TEST(edited_windows, an_undo_repeats_no_final_result) {
+    view_rig view(sized_windows(100, true));
+    EXPECT_THAT(send_times(view, {5, 110}), ElementsAre("100 {'n':1}"));
+    view.restart(sized_windows(600, true));
+    EXPECT_THAT(send_times(view, {210}), IsEmpty());
+    view.restart(sized_windows(100, true));
+    EXPECT_THAT(view.step(), ElementsAre("200 {'n':1}"));
+    EXPECT_THAT(send_times(view, {310}), ElementsAre("300 {'n':1}"));
+}
+
 TEST(edited_windows, shorter_ones_replace_the_row_of_the_open_window) {
     view_rig view(sized_windows(600, false));
     send_times(view, {5, 610, 1000});
