@@ -137,6 +137,23 @@ void add_unchanged_data(const component& before, const component& now, component
                               now.topic, before.topic),
                   "if they need them, add that topic to their input"});
     }
+    const auto is_other_output = [&](const auto& route) {
+        return !route.to.empty() && !writes_topic(before, route.to);
+    };
+    const auto other = std::ranges::find_if(now.routes, is_other_output);
+    if (!now.is_stateful && !before.is_stateful && other != now.routes.end()) {
+        into.add({effect_kind::loss,
+                  fmt::format("{} does not get the results of the records that it has read so far",
+                              other->to),
+                  "if its readers need them, afterwards " + reset_command(now)});
+    }
+    const bool skips = before.errors.tolerated != pipeline::tolerance::none ||
+                       !before.errors.dead_letter_topic.empty();
+    if (now.kind == component_kind::source && skips &&
+        before.record_bytes_max != now.record_bytes_max) {
+        into.add({effect_kind::loss, "records that it has skipped for their size stay missing",
+                  now.type == "postgres" ? "to write those rows, run `weir snapshot`" : ""});
+    }
     if (now.kind == component_kind::sink && now.type == "postgres")
         add_sink_steps(before, now, into);
     if (now.kind == component_kind::source && now.type == "postgres")

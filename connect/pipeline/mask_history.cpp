@@ -36,6 +36,7 @@ void read_entry(const json& stored, auto& into) {
         for (const auto& each : stored[name].items())
             list.emplace_back(each.string());
     });
+    into.is_untyped = stored["untyped"].is_true();
 }
 
 json write_entry(const auto& entry) {
@@ -43,7 +44,23 @@ json write_entry(const auto& entry) {
     for_lists(entry, [&](const char* name, const std::vector<std::string>& list) {
         if (!list.empty()) out.set(name, json::array_of(list));
     });
+    if (entry.is_untyped) out.set("untyped", true);
     return out;
+}
+
+bool is_untyped_capture(const component& of) {
+    return of.kind == component_kind::source && of.type == "postgres" && !of.writes_types() &&
+           of.value_converter.name != "json_schema";
+}
+
+// SQL would take the encoding of a decimal or a time for its value.
+std::string check_typed_readers(const component_list& all, const component& capture) {
+    const auto readers = transforms_after(all, capture);
+    if (readers.empty()) return {};
+    return fmt::format(
+        "transform.{} reads the column types that this source would no longer write; set "
+        "types_header = true, or remove the transform before this edit",
+        readers.front()->name);
 }
 
 }  // namespace
@@ -58,6 +75,7 @@ mask_history::mask_history(std::string_view saved) {
 
 mask_history::entry mask_history::entry_of(const component& of) {
     entry out{.masks = list_masks(of), .outputs = {}, .aliases = list_aliases(of)};
+    out.is_untyped = is_untyped_capture(of);
     for (auto& each : named_outputs(of))
         out.outputs.push_back(std::move(each.topic));
     return out;
@@ -100,6 +118,9 @@ std::optional<mask_history::entry> mask_history::former_of(const component_list&
 std::string mask_history::compare(const component_list& all, const component& now,
                                   const entry& former) {
     if (auto why = check_masks(former.masks, now); !why.empty()) return why;
+    if (!former.is_untyped && is_untyped_capture(now)) {
+        if (auto why = check_typed_readers(all, now); !why.empty()) return why;
+    }
     former_output output{.aliases = former.aliases};
     for (const auto& each : former.outputs)
         output.topics.push_back({each, each});

@@ -41,6 +41,7 @@ class mask_history {
         mask_list masks;
         std::vector<std::string> outputs;  // see named_outputs()
         std::vector<std::string> aliases;  // see list_aliases()
+        bool is_untyped = false;           // a capture that writes no column types
 
         bool operator==(const entry&) const = default;
     };

@@ -211,6 +211,9 @@ std::vector<mask_state> mask_states(const component& of) {
                                      : "",
                        .is_uncertain = each.is_filter});
     }
+    // A sink finds such copies in its records. Flatten is a move.
+    const bool adds_fields = of.kind == component_kind::source && unwraps_rows(of);
+    const auto copies = adds_fields ? unhidden_copies(of, {}) : std::vector<event_copy>();
     for (const auto& each : all_hidden_fields(of)) {
         if (is_only_for_tombstones(of, each)) {
             out.push_back(
@@ -220,9 +223,10 @@ std::vector<mask_state> mask_states(const component& of) {
             continue;
         }
         const bool has_other_name = is_renamed(of, each);
+        const bool is_copied = std::ranges::count(copies, each.name, &event_copy::column) > 0;
         const auto cause = fmt::format("a step renames or moves \"{}\" before its mask", each.name);
         out.push_back({.checksum = checksum_of(std::string(each.name)),
-                       .cause = has_other_name || is_moved(of, each) ? cause : "",
+                       .cause = has_other_name || is_copied || is_moved(of, each) ? cause : "",
                        .is_uncertain = !has_other_name});
     }
     return out;

@@ -41,24 +41,27 @@ bool lists_exclude(const component& source, const std::string& kind, std::string
            matches(list_of(source, kind + ".exclude.list"), false);
 }
 
-// For `topic = "{table}"`, where the topic does not show the schema.
-bool lists_only_other_tables(const component& source, const std::string& topic) {
+// For a template such as "shop.{table}", whose topics do not show the schema.
+bool lists_only_other_tables(const component& source, std::string_view topic) {
+    const auto prefix_size = pattern_of_source(source).size() - 1;
+    if (pattern_of_source(source).find('*') != prefix_size) return false;
+    const auto table = base::lower(topic.substr(prefix_size));
     bool has_inclusions = false;
     for (const auto& each : list_of(source, "tables")) {
         if (each.starts_with('!')) continue;
         has_inclusions = true;
         const auto pattern = base::lower(each.substr(each.rfind('.') + 1));
-        if (base::glob_matches(pattern, base::lower(topic))) return false;
+        if (base::glob_matches(pattern, table)) return false;
     }
     return has_inclusions;
 }
 
-// Only for a topic that is the table's name, or ends with the schema and the table.
+// Only for a topic that matches the source's template, if that ends with the table.
 bool excludes_table(const component& source, const std::string& topic) {
     const auto layout = source.settings.text("topic");
     if (has_wildcard(topic)) return false;
-    if (layout == "{table}") return lists_only_other_tables(source, topic);
-    if (!layout.ends_with(".{schema}.{table}")) return false;
+    if (!layout.ends_with(".{schema}.{table}"))
+        return layout.ends_with("{table}") && lists_only_other_tables(source, topic);
     const auto table = base::lower(topic.substr(topic.rfind('.', topic.rfind('.') - 1) + 1));
     if (lists_exclude(source, "table", table) ||
         lists_exclude(source, "schema", table.substr(0, table.find('.'))))
@@ -171,9 +174,13 @@ const component* only_writer(const component_list& all, const std::string& topic
 bool has_unwrapped_rows(const component_list& all, std::string topic) {
     // Stateless SQL may read its own output.
     for (std::size_t depth = 0; depth < all.size(); ++depth) {
-        const auto* writer = only_writer(all, topic);
-        if (writer == nullptr || writer->is_stateful) return false;
-        if (writer->routes.empty()) return hides_operations(*writer);
+        const auto writers = writers_of(all, topic);
+        if (writers.empty()) return false;
+        const auto* writer = writers.front();
+        if (writers.size() > 1 || writer->routes.empty())
+            return std::ranges::all_of(writers,
+                                       [](const auto* each) { return hides_operations(*each); });
+        if (writer->is_stateful) return false;
         const auto route = std::ranges::find(writer->routes, topic, &data::stream_route::to);
         if (route == writer->routes.end() || route->is_log) return false;
         topic = route->from;

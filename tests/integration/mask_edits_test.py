@@ -83,6 +83,15 @@ def second_output_of_a_hidden_alias_is_refused(sync):
 
 
 @full_scenario
+def copy_of_a_field_that_a_source_hides_is_refused(sync):
+    def file(**options):
+        return capture(sync, smt=[UNWRAP | options, mask()]) + sinks(sync, TOPIC)
+    start(sync, file())
+    sync.reload(file(**{"add.fields": "after.email"}))
+    problem(sync, "shop", 'moves "email" before its mask')
+
+
+@full_scenario
 def rename_by_one_of_two_sources_stops_the_sinks(sync):
     def sources(*steps):
         return (capture(sync, topic="{table}", tables=["public.users"], smt=[UNWRAP, *steps]) +

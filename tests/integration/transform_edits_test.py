@@ -425,6 +425,18 @@ def edited_sql_over_unwrapped_rows(views):
 
 
 @full_scenario
+def source_that_would_drop_the_types_is_refused(views):
+    view = start(views)
+    views.may_fail.add("shop")
+    views.capture = {"converter": "json"}
+    views.run()
+    views.until(lambda: "set types_header = true" in views.weir.trace("shop"), "the refusal")
+    views.capture["types_header"] = True
+    views.run()
+    is_right(views, view)
+
+
+@full_scenario
 def harmless_edit_over_unwrapped_rows(views):
     view = copy_of_unwrapped(views)
     views.more = views.more.replace(view.sql, view.sql + " where id > 0")

@@ -83,6 +83,14 @@ TEST(may_write, follows_the_lists_of_tables) {
     EXPECT_FALSE(may_write(included, "db.public.c"));
 }
 
+TEST(may_write, follows_the_tables_in_a_template_without_the_schema) {
+    std::vector<plugin::component_setting> all = {{.name = "tables", .items = {"public.ord*"}},
+                                                  {.name = "topic", .text = "db.{table}"}};
+    const component source{.type = "postgres", .settings = {"in", "", std::move(all)}};
+    EXPECT_TRUE(may_write(source, "db.orders"));
+    EXPECT_FALSE(may_write(source, "db.items"));
+}
+
 TEST(may_write, counts_only_the_steps_that_route) {
     auto source = capture("tables", {});
     source.smt = {{.type = "ExtractNewRecordState"}};

@@ -644,13 +644,15 @@ TEST_F(file_source, a_file_keeps_its_position_while_paths_leaves_it_out) {
     fs::create_directories(other.parent_path());
     write_file(log, "a\n");
     write_file(other, "b\n");
-    rig.set("forget_after", 0);
+    rig.set("rescan", 10);
     for (const auto& each : {log, other, log}) {
         rig.set("paths", std::vector{each.string()});
+        rig.set("forget_after", each == other ? 0 : 3'600'000);
         run();
+        rig.drain(std::chrono::milliseconds(100));
         rig.crash();
     }
-    EXPECT_EQ(rig.texts(), (lines{"a", "b"}));
+    EXPECT_EQ(rig.texts(), (lines{"a", "b"})) << testing::PrintToString(rig.log());
 }
 
 TEST_F(file_source, positions_of_another_connector_are_refused) {
