@@ -68,6 +68,26 @@ void foresee_dropped_slot(const std::vector<local_ptr>& removed, const pipeline:
     }
 }
 
+// The new file has no two sources with one slot, so its present reader gives it up.
+void foresee_released_slot(component_table& table, const pipeline::component& edited,
+                           component_plan& into) {
+    const auto waits_for_slot = [](const changes::effect& each) {
+        return each.kind == effect_kind::refusal && each.text.contains("is in use by process");
+    };
+    for (const auto& each : table.loaded()) {
+        const auto& other = *each->component;
+        if (other.state_name() == edited.state_name()) continue;
+        if (configs::slot_name(other) != configs::slot_name(edited)) continue;
+        if (other.settings.text("dsn") != edited.settings.text("dsn")) continue;
+        if (each->is_stored() || std::erase_if(into.effects, waits_for_slot) == 0) continue;
+        into.outcome = action::restarted;
+        into.add({effect_kind::unknown,
+                  fmt::format("it takes the slot that {} still reads, so it may be refused or "
+                              "load tables again",
+                              each->key())});
+    }
+}
+
 changes::effect replacement_of(const local_component& namesake) {
     return {effect_kind::leftover,
             fmt::format("the present {} ends without a cleanup, so its slot, offsets or state stay",
@@ -301,6 +321,7 @@ std::vector<component_plan> requests::plan_file(const file_content& file, bool h
             pipeline::connector_of(now, file.loader->options().connectors), hidden, file.loader);
         add(plan_edit(before, std::move(target), until));
         if (!before && self_.core.is_alone()) foresee_dropped_slot(removed, now, out.back());
+        if (before) foresee_released_slot(self_.components, now, out.back());
         if (!before) suggest_was(removed, now, out.back());
         if (namesake && namesake != before) out.back().add(replacement_of(*namesake));
         if (before && !is_same && skips_an_edit(*before, now, file)) out.back().add(skipped_edit());

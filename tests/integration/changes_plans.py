@@ -192,6 +192,8 @@ class Plans:
         """A new or reset component does all its work again, whatever the plan calls that."""
         if entry["action"] == "added" or (self.is_reset and entry["action"] != "kept"):
             return
+        if any("may be refused or load tables again" in each["text"] for each in entry["effects"]):
+            return
         for action, before in self.activity[component.role].items():
             def has_happened(action=action, before=before):
                 return component.activity(self.site)[action] > before
