@@ -456,6 +456,28 @@ def plans_name_what_other_topics_groups_and_masks_do(site):
 
 
 @full_scenario
+def a_plan_names_the_unread_records_of_a_former_input(site):
+    start_log_copy(site)
+    site.weir.ask("PUT", "/connectors/filter/pause")
+    site.until(lambda: site.weir.state("filter") == "PAUSED", "the pause")
+    append(site, 3)
+    site.records("raw", 3)
+    found = plan(site, log_copy().replace("raw", "row"), 3)
+    assert "stay undelivered" in effects(found, "filter", "loss")
+
+
+@full_scenario
+def plans_name_the_events_that_a_view_repeats(site):
+    site.capture = None
+    view = site.add("pairs", "k", "select a.k from clicks a join clicks b on a.k = b.k group by 1")
+    site.run()
+    site.create("clicks", columns="k int")
+    assert "written again" in reset(site, "pairs", status=3)
+    view.options["group"] = "other"
+    assert "written again" in effects(plan(site, site.text(), 3), "pairs", "leftover")
+
+
+@full_scenario
 def a_plan_uses_the_variables_and_files_of_the_node(site):
     site.weir.environment["DRAINED"] = "raw"
     write_text(site.weir.path("group"), "drains")

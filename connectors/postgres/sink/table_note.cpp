@@ -135,7 +135,8 @@ std::string skipped_data(const stored_table& feed, const table_note& note,
     if (note.has_former_rows && options.deletes) {
         return table + " has rows from a topic that the sink no longer reads, and topic " +
                feed.topic + " has not written them again, so their source may have deleted them; " +
-               reset;
+               reset +
+               ", which deletes them. If they are closed windows of a view, reset that view first";
     }
     if (note.has_skipped_reload && note.has_several_writers && options.deletes) {
         return table + " may keep rows that its source lacks: several sources write topic " +
