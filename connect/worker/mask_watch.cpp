@@ -233,11 +233,12 @@ mask_watch::watched_topic mask_watch::watch(const std::string& name,
     const auto extracts_field = [](const auto& step) {
         return step.type.ends_with("ExtractField$Value");
     };
+    const auto first_mask = std::ranges::find_if(sink.smt, pipeline::hides_values);
     return {.hidden = pipeline::hidden_inputs(sink, name),
             .shape = ask ? ask(name) : pipeline::topic_shape::unknown,
             .writes_key = !sink.smt.empty() &&
                           pipeline::writes_input_key(sink, role && data::is_view_role(*role)),
-            .checks_wrappers = std::ranges::none_of(sink.smt, extracts_field),
+            .checks_wrappers = std::none_of(sink.smt.begin(), first_mask, extracts_field),
             .copies = pipeline::unhidden_copies(sink, name)};
 }
 

@@ -411,6 +411,17 @@ def new_publication_without_a_table_is_a_problem_afterwards(sync):
 
 
 @full_scenario
+def longer_column_list_is_no_problem(sync):
+    sync.source(TABLES + "create publication given for table items (id, n), other")
+    sync.start(EVOLVING, using("given")).equal("items", "other")
+    sync.source("""alter table items add m int; update items set m = 5;
+        alter publication given set table items (id, n, m), other""")
+    sync.until(lambda: "column list changed" in sync.weir.log(), "the survey")
+    sync.expect("select sum((to_jsonb(i) ->> 'm')::int) from items i", 15)
+    is_right(sync)
+
+
+@full_scenario
 def narrower_publication_is_a_problem(sync):
     sync.source(TABLES + """create publication wide for table items, other;
         create publication narrow for table items where (id > 2), other""")

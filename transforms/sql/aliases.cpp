@@ -117,12 +117,13 @@ class origin_finder {
             add_branch(of_select(*each), out);
         from_items from;
         add_items(select.from, from);
+        std::set<reference> stars;
         for (const auto& each : select.outputs) {
             const auto& value = each.value;
             if (value.kind == node_kind::column && value.names.back() == "*") {
                 if (out.size() < outputs_max)
                     out.insert(out.end(), from.outputs.begin(), from.outputs.end());
-                if (from.has_topics) out.push_back({"*", {}, {reference_of(value)}});
+                if (from.has_topics) stars.insert(reference_of(value));
             } else if (each.name == "_value" && builds_object(value)) {
                 for (std::size_t index = 1; index < value.arguments.size(); index += 2)
                     out.push_back(
@@ -132,6 +133,8 @@ class origin_finder {
             }
         }
         out.resize(std::min(out.size(), outputs_max));
+        // The columns of topics are not known, so one last output stands for them all.
+        if (!stars.empty()) out.push_back({"*", {}, std::move(stars)});
         return out;
     }
 
@@ -144,7 +147,7 @@ class origin_finder {
 
     // A UNION matches its outputs by position.
     static void add_branch(const output_list& branch, output_list& into) {
-        for (std::size_t index = 0; index < branch.size(); ++index) {
+        for (std::size_t index = 0; index < branch.size() && branch[index].name != "*"; ++index) {
             if (index == into.size()) into.push_back({branch[index].name, {}});
             into[index].columns.insert(branch[index].columns.begin(), branch[index].columns.end());
             if (index + 1 == into.size() && into[index].sources.empty())
@@ -195,6 +198,9 @@ class origin_finder {
                 sources.insert(each.sources.begin(), each.sources.end());
             }
         }
+        // The least and the greatest value of a column are not the same value.
+        if (value.kind == node_kind::call && !value.names.empty() && value.names.back() == "min")
+            sources.clear();
         return {std::move(output), std::move(out), std::move(sources)};
     }
 

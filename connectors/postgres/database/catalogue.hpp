@@ -102,6 +102,7 @@ struct publication_facts {
         std::string name;
         std::vector<std::string> columns;  // PG15: of a column list, or of all; else empty
         std::string filter;                // PG15: of a row filter
+        bool has_column_list = false;
     };
     oid id = 0;
     std::string name;
@@ -195,9 +196,9 @@ struct table_facts {
     double rows = -1;                     // estimate; -1: never analyzed
     std::int64_t bytes = 0;               // of the heap
     std::int64_t pages = 0;
-    std::uint32_t file = 0;                // its number; another one when the table was rewritten
-    std::string published_filter;          // PG15: of the publication's rows (apply_publication)
-    bool has_unpublished_columns = false;  // PG15: a column list leaves some out
+    std::uint32_t file = 0;        // its number; another one when the table was rewritten
+    std::string published_filter;  // PG15: of the publication's rows (apply_publication)
+    bool has_column_list = false;  // PG15: in the publication
     // The transaction that published it: by its name, its schema, its root, or as a partition; 0:
     // it is not published, 1: all tables are.
     std::uint32_t published_since = 0;

@@ -17,7 +17,10 @@ database_result<void> read_lists(sql_session& on, publication_facts& into) {
     const auto got = on.query(
         string("SELECT c.oid, t.schemaname, t.tablename, ") +
             (has_lists ? columns + ", t.rowfilter " : "NULL AS attnames, NULL AS rowfilter ") +
-            "FROM pg_publication_tables t "
+            (has_lists ? ", c.oid IN (SELECT prrelid FROM pg_publication_rel JOIN pg_publication p "
+                         "ON p.oid = prpubid WHERE p.pubname = $1 AND prattrs IS NOT NULL)"
+                       : ", false") +
+            " AS has_list FROM pg_publication_tables t "
             "JOIN pg_namespace n ON n.nspname = t.schemaname "
             "JOIN pg_class c ON c.relnamespace = n.oid AND c.relname = t.tablename "
             "WHERE t.pubname = $1 ORDER BY t.schemaname, t.tablename",
@@ -28,7 +31,8 @@ database_result<void> read_lists(sql_session& on, publication_facts& into) {
                                .schema = row.string("schemaname"),
                                .name = row.string("tablename"),
                                .columns = row.array("attnames"),
-                               .filter = row.string("rowfilter")});
+                               .filter = row.string("rowfilter"),
+                               .has_column_list = row.is_true("has_list")});
     }
     return {};
 }

@@ -356,12 +356,10 @@ void apply_publication(const publication_facts& publication, std::vector<table_f
         if (found == tables.end()) continue;
         found->published_filter = published.filter;
         if (published.columns.empty()) continue;
-        const auto is_left_out = [&](const column& each) {
-            return !has(published.columns, each.name);
-        };
-        found->has_unpublished_columns = std::ranges::any_of(found->of.columns, is_left_out);
+        found->has_column_list = published.has_column_list;
         add_generated(*found);
-        std::erase_if(found->of.columns, is_left_out);
+        std::erase_if(found->of.columns,
+                      [&](const column& each) { return !has(published.columns, each.name); });
         mark_keys(*found);
     }
 }

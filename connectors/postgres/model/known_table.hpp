@@ -29,7 +29,7 @@ struct table_shape {
     std::uint32_t rules = 0;         // checksum of what column rules do to its columns; 0: nothing
     std::uint32_t key_rules = 0;     // the same for its record key
     std::uint32_t filter = 0;        // checksum of its row filter; 0: none
-    std::uint32_t column_list = 0;   // checksum of its published columns; 0: all
+    std::uint32_t column_list = 0;   // checksum of its column list; 0: none
     bool has_unpublished_rows = false;  // it is not published, but its topic may have rows
 
     auto operator<=>(const table_shape&) const = default;

@@ -16,10 +16,16 @@ struct holder {
     const table_facts* named = nullptr;
 
     known_table known() const {
+        auto shape = shape_of(*table);
+        if (named != table) {
+            const auto of_root = shape_of(*named);
+            shape.filter = of_root.filter;
+            shape.column_list = of_root.column_list;
+        }
         return {.name = named->name(),
                 .id = table->of.id,
                 .since = table->published_since,
-                .shape = shape_of(*table)};
+                .shape = shape};
     }
 };
 
@@ -83,7 +89,7 @@ class comparison {
     void add(const holder& each) {
         auto now = each.known();
         const auto* before = find_known(now);
-        if (now.since == 0 && before != nullptr && before->id == now.id)
+        if (now.since == 0 && before != nullptr)
             now.shape.has_unpublished_rows =
                 before->since != 0 || before->shape.has_unpublished_rows;
         restart_if_replaced(*each.table, before);
@@ -100,7 +106,7 @@ class comparison {
         if (drift && drift->needs_read && is_wanted && !history_.repairs)
             out_.unrepaired[now.name] |= needs_more_than_read(*each.table, *before, *drift);
         // Only a truncate event removes the rows that were deleted meanwhile.
-        if (drift && is_wanted && !history_.truncates && lacks_deletes(*each.table, *before))
+        if (drift && is_wanted && !history_.truncates && lacks_deletes({*before, now}))
             out_.unrepaired[now.name] = true;
         if (!is_wanted || !is_due) return keep(now);
         if (!each.table->can_select && !each.named->can_select)
@@ -156,8 +162,8 @@ class comparison {
         });
     }
 
-    bool lacks_deletes(const table_facts& table, const known_table& before) const {
-        return missed_deletes(table, before) ||
+    bool lacks_deletes(const table_history& table) const {
+        return missed_deletes(table) ||
                missed_deletes({history_.known->publication, out_.known.publication});
     }
 

@@ -40,7 +40,7 @@ std::uint32_t name_checksum(const table_facts& table, std::uint32_t last_column)
 }
 
 std::uint32_t column_list_checksum(const table_facts& table) {
-    if (!table.has_unpublished_columns) return 0;
+    if (!table.has_column_list) return 0;
     std::uint64_t sum = 0;
     for (const auto& each : table.of.columns)
         sum = with_name(sum, each.name);
@@ -240,14 +240,13 @@ bool missed_deletes(const publication_history& history) {
     return missed_operations(history) && (now.operations & ~before.operations & delete_bit) != 0;
 }
 
-bool missed_deletes(const table_facts& table, const known_table& before) {
-    if (table.published_since == before.since) return false;
+bool missed_deletes(const table_history& history) {
+    const auto& [before, now] = history;
+    if (now.since == before.since) return false;
     if (before.since == 0) return before.shape.has_unpublished_rows;
-    const auto& was = before.shape;
-    const auto now = shape_of(table);
-    if (now.filter != was.filter) return now.filter != 0;
+    if (now.shape.filter != before.shape.filter) return now.shape.filter != 0;
     // An edit of the column list publishes the table anew without a pause.
-    return now.column_list == was.column_list && now.names == was.names;
+    return now.shape.column_list == before.shape.column_list;
 }
 
 std::optional<table_drift> find_drift(const table_facts& table, const known_table& before,

@@ -50,7 +50,12 @@ struct publication_history {
 bool missed_operations(const publication_history& history);
 // Whether the earlier publication left out deletes, and the present one does not.
 bool missed_deletes(const publication_history& history);
+
+struct table_history {
+    const known_table& before;
+    const known_table& now;
+};
 // Whether the publication has left out deletes of rows that the table's topic has, or does so now.
-bool missed_deletes(const table_facts& table, const known_table& before);
+bool missed_deletes(const table_history& history);
 
 }  // namespace weir::connectors::postgres

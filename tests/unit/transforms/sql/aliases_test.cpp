@@ -45,6 +45,8 @@ TEST(aliases_of, pair_an_alias_with_other_outputs_of_its_value) {
     EXPECT_EQ(aliases("SELECT c.a AS x, a, lower(c.a) AS y FROM c"), "a>x a>y x>a x>y y>a y>x ");
     EXPECT_EQ(aliases("SELECT c.a AS x, s.a AS y, s.* FROM c, s"), "a>x a>y y>a ");
     EXPECT_EQ(aliases("SELECT x, y FROM (SELECT a AS x, a AS y FROM t) q"), "a>x a>y x>y y>x ");
+    EXPECT_EQ(aliases("SELECT min(a) AS x, max(a) AS y FROM t"), "a>x a>y ");
+    EXPECT_EQ(aliases("SELECT * FROM t UNION ALL SELECT a, b FROM u"), "");
     EXPECT_EQ(aliases("SELECT a, _value FROM t"), "*>_value _value>_value ");
 }
 

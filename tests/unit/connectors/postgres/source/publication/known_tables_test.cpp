@@ -81,10 +81,10 @@ TEST_F(owed_rows, need_a_reset_only_if_the_publication_may_have_left_out_deletes
     EXPECT_TRUE(needs_reset(730, "id > 2"));
     EXPECT_TRUE(needs_reset(740, "id > 3"));
     EXPECT_FALSE(needs_reset(750));
-    a().has_unpublished_columns = true;
+    a().has_column_list = true;
     EXPECT_FALSE(needs_reset(760));
     EXPECT_TRUE(needs_reset(765));
-    a().has_unpublished_columns = false;
+    a().has_column_list = false;
     EXPECT_FALSE(needs_reset(770));
     // A table that was empty when it appeared is published later.
     history_.known->tables.clear();
@@ -92,6 +92,11 @@ TEST_F(owed_rows, need_a_reset_only_if_the_publication_may_have_left_out_deletes
     a().bytes = 8192;
     EXPECT_FALSE(needs_reset(0));
     EXPECT_FALSE(needs_reset(780));
+    // It is created again.
+    a().of.id = 200;
+    a().bytes = 0;
+    EXPECT_FALSE(needs_reset(0));
+    EXPECT_TRUE(needs_reset(790));
 }
 
 TEST_F(owed_rows, replace_the_topic_only_if_it_may_have_other_rows) {
