@@ -94,7 +94,8 @@ void edit_watch::review(const load_function& load, bool has_failures) {
     for (const auto& each : pipeline::find_exposed_columns(all)) {
         // A refused writer shows the same text itself.
         if (each.is_certain && masks_.check(all, *each.writer).empty())
-            found.push_back(fmt::format("transform.{}: {}", each.writer->name, each.text));
+            found.push_back(fmt::format("{}.{}: {}", table_of(each.writer->kind), each.writer->name,
+                                        each.text));
     }
     masks_lock.unlock();
     save(outputs_file, outputs_.take_changed_text());

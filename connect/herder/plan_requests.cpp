@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include "base/text/lists.hpp"
+#include "connect/changes/shared_outputs.hpp"
 #include "connect/herder/requests.hpp"
 #include "connect/limits/timed_call.hpp"
 #include "connect/pipeline/difference.hpp"
@@ -157,6 +158,7 @@ void add_reader_effects(component_table& table, pipeline::component_list now,
     for (const auto* each : now) {
         auto* plan = by_name[each->name];
         if (plan == nullptr || plan->outcome == action::kept) continue;
+        if (plan->outcome == action::added) changes::add_shared_outputs(now, {.now = each}, *plan);
         auto why = table.check_masks(now, *each);
         if (why.empty()) why = pipeline::check_reader_masks(now, *each, plan->former);
         if (why.empty() || plan->outcome == action::refused) continue;
@@ -175,6 +177,7 @@ void add_reader_effects(component_table& table, pipeline::component_list now,
         const auto* successor = by_state[former.state_name()];
         auto* plan = by_name[successor != nullptr ? successor->name : former.name];
         if (plan == nullptr || plan->outcome == action::kept) continue;
+        changes::add_shared_outputs(now, {&former, successor}, *plan);
         for (const auto& reader : pipeline::stale_readers(now, former)) {
             plan->add({effect_kind::leftover,
                        reader + ", which no component will write, so those rows are not updated",

@@ -93,6 +93,24 @@ std::vector<topic_mask> masks_of(const component& of) {
     return out;
 }
 
+// The name in an item of field.exclude.list that is probably meant for an input, but is not its
+// topic, as in "public.users:email" or "public.users.email". Empty for other items.
+std::string short_topic_in(const component& sink, const std::string& item) {
+    const auto changes_names = [](const auto& step) {
+        return is_router(step) || short_type(step.type).starts_with("Flatten");
+    };
+    const bool has_colon = item.contains(':');
+    if (!has_colon && std::ranges::count(item, '.') < 2) return {};
+    if (std::ranges::any_of(sink.smt, changes_names)) return {};
+    auto name = item.substr(0, has_colon ? item.find(':') : item.rfind('.'));
+    const auto is_read = [&](const std::string& pattern) {
+        return std::ranges::any_of(sink.from,
+                                   [&](const auto& each) { return patterns_meet(each, pattern); });
+    };
+    if (is_read(name)) return has_colon ? "" : name;
+    return std::ranges::count(name, '.') < 2 && is_read("*." + name) ? name : "";
+}
+
 // Whether the definition shows that the mask misses topics that it is probably meant for.
 bool is_lifted(const topic_mask& mask, const std::vector<std::string>& topics) {
     if (mask.follows_router) return mask.is_diverted;
@@ -211,6 +229,8 @@ std::vector<mask_state> mask_states(const component& of) {
                                      : "",
                        .is_uncertain = each.is_filter});
     }
+    if (auto cause = find_misnamed_exclusion(of); !cause.empty())
+        out.push_back({.checksum = checksum_of(cause), .cause = std::move(cause)});
     // A sink finds such copies in its records. Flatten is a move.
     const bool adds_fields = of.kind == component_kind::source && unwraps_rows(of);
     const auto copies = adds_fields ? unhidden_copies(of, {}) : std::vector<event_copy>();
@@ -301,6 +321,17 @@ std::string find_unmasked_twin(const mask_list& listed, const component& now, st
 
 }  // namespace
 
+std::string find_misnamed_exclusion(const component& sink) {
+    for (const auto& each : list_of(sink, exclude_option)) {
+        if (short_topic_in(sink, each).empty()) continue;
+        return fmt::format(
+            "\"{}\" in field.exclude.list matches no column, because an item is COLUMN or "
+            "TOPIC:COLUMN with the whole name of the topic",
+            each);
+    }
+    return {};
+}
+
 mask_list list_masks(const component& of) {
     mask_list out;
     for (const auto& each : mask_states(of)) {
@@ -319,6 +350,9 @@ std::string check_masks(const mask_list& listed, const component& now) {
     const bool has_new_input =
         !listed.inputs.empty() &&
         !std::ranges::all_of(now.from, [&](const auto& each) { return was_read(listed, each); });
+    const auto reached = list_masks(now).reached;
+    const bool has_lost_mask = !std::ranges::all_of(
+        listed.reached, [&](const auto& each) { return is_listed(reached, each); });
     for (const auto& each : mask_states(now)) {
         const bool was_reached = is_listed(listed.reached, each.checksum);
         const bool is_new_miss =
@@ -327,6 +361,8 @@ std::string check_masks(const mask_list& listed, const component& now) {
         if (cause.empty() && has_new_input && was_reached &&
             !is_listed(listed.unused, each.checksum))
             cause = each.unused;
+        // A mask that matches nothing in place of one that did has probably a typo.
+        if (cause.empty() && has_lost_mask && !was_reached && !has_new_input) cause = each.unused;
         if (cause.empty()) continue;
         return cause +
                ", so data that should be left out would be written; change the mask or filter, or "

@@ -22,4 +22,7 @@ mask_list list_masks(const component& of);
 // not listed counts as new, so a worker with an outdated list refuses the edit too.
 std::string check_masks(const mask_list& listed, const component& now);
 
+// Describes an item of field.exclude.list that names a table instead of its topic; else empty.
+std::string find_misnamed_exclusion(const component& sink);
+
 }  // namespace weir::connect::pipeline

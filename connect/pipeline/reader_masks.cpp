@@ -9,6 +9,7 @@
 #include "base/text/ascii.hpp"
 #include "base/text/glob.hpp"
 #include "base/text/lists.hpp"
+#include "connect/pipeline/mask_reach.hpp"
 #include "connect/pipeline/sink_steps.hpp"
 #include "connect/pipeline/step_facts.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
@@ -276,8 +277,11 @@ std::vector<exposed_column> find_exposed_columns(const component_list& all) {
     std::vector<exposed_column> out;
     if (std::ranges::none_of(all, [](const component* each) { return has_field_masks(*each); }))
         return out;
-    for (const auto* each : all)
+    for (const auto* each : all) {
         std::ranges::move(check_aliases(all, *each, {}, false), std::back_inserter(out));
+        if (const auto cause = find_misnamed_exclusion(*each); !cause.empty())
+            out.push_back({each, each, cause + ", so the column is written; correct it", true});
+    }
     return out;
 }
 

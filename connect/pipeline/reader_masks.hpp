@@ -17,13 +17,14 @@ std::vector<std::string> list_aliases(const component& writer);
 
 struct exposed_column {
     const component* sink = nullptr;
-    const component* writer = nullptr;
-    std::string text;  // with the remedy
+    const component* writer = nullptr;  // or the sink, if its own mask is at fault
+    std::string text;                   // with the remedy
     // A column that is left out, not masked, may have been renamed on purpose. In a join, the
     // column may be a namesake from another table.
     bool is_certain = false;
 };
-// The hidden columns that sinks get under other names, whatever the former definitions were.
+// The hidden columns that sinks get under other names or misname, whatever the former definitions
+// were.
 std::vector<exposed_column> find_exposed_columns(const component_list& all);
 
 // Why `writer` may not run; empty if it may.

@@ -23,6 +23,7 @@ namespace {
 using offset_list = std::vector<kafka::group_offset>;
 
 constexpr std::int64_t id_check_interval_ms = 5000;
+constexpr std::int64_t writer_check_interval_ms = 500;
 // A broker that has just started may not know a topic yet, so one answer without it is no proof.
 constexpr milliseconds metadata_lag_max{1000};
 constexpr milliseconds mark_timeout{5000};
@@ -201,6 +202,19 @@ std::string former_rows::find_deleted_output(const topic_ids& now) {
     return out;
 }
 
+// Rows cannot be compared while another component writes the output, but they can once it has left.
+read_result former_rows::watch_other_writers() {
+    if (base::steady_ms() < writers_due_at_ms_) return {};
+    writers_due_at_ms_ = base::steady_ms() + writer_check_interval_ms;
+    const bool was_shared = std::exchange(is_shared_, !shared_outputs_of(setup_).empty());
+    if (!was_shared || is_shared_) return {};
+    row_replay replay(setup_, row_replay::claim::own_keys);
+    if (replay.open() && !replay.has_tables()) return {};
+    setup_.history->has_lost_input = true;
+    return std::unexpected(
+        may_heal("another writer has left the output; restarting to compare the rows"));
+}
+
 read_result former_rows::watch_outputs() {
     if (const auto answer = question_.take()) {
         if (const auto deleted = find_deleted_output(*answer); !deleted.empty()) {
@@ -210,6 +224,7 @@ read_result former_rows::watch_outputs() {
         }
         own_stamp_ = stamp_of(*setup_.component, output_ids_);
     }
+    if (auto kept = watch_other_writers(); !kept) return kept;
     if (question_.is_open() || base::steady_ms() < ask_at_ms_) return {};
     ask_at_ms_ = base::steady_ms() + id_check_interval_ms;
     if (problem_.empty() && growth_.has_more_partitions(output_ids_)) {
@@ -367,6 +382,7 @@ void former_rows::stamp(std::vector<kafka::group_offset>& offsets) const {
         const bool is_unknown = is_mixed_ && history_ != core::sql_history::edited;
         std::string_view inputs =
             is_unknown ? core::unknown_inputs : std::string_view(inputs_word_);
+        if (is_shared_) inputs = core::unknown_inputs;
         if (needs_comparison_) inputs = core::unordered_inputs;
         each.metadata = core::with_inputs(each.metadata, inputs);
     }

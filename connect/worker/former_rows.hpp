@@ -41,6 +41,7 @@ class former_rows {
     void stamp(std::vector<kafka::group_offset>& offsets) const;
 
   private:
+    read_result watch_other_writers();
     read_result find_view_rows();
     read_result find_grown_output();
     read_result check_unwrapped_input();
@@ -55,12 +56,14 @@ class former_rows {
     std::string inputs_word_;
     side_question<topic_ids> question_;
     std::int64_t ask_at_ms_ = 0;
+    std::int64_t writers_due_at_ms_ = 0;
     std::string missing_output_;  // in the last answer
     std::string own_stamp_;
     std::map<core::partition_name, kafka::group_offset> checked_;
     core::partition_offsets committed_;
     core::sql_history history_ = core::sql_history::same;
     bool is_mixed_ = false;
+    bool is_shared_ = false;  // another component writes an output too
     bool needs_comparison_ = false;
     bool only_surplus_counts_ = false;  // other values are no sign of another writer
     bool awaits_input_ = false;         // check() has found no topic to compare the output with

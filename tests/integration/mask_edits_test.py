@@ -92,6 +92,24 @@ def copy_of_a_field_that_a_source_hides_is_refused(sync):
 
 
 @full_scenario
+def exclusion_with_a_wrong_topic_is_refused(sync):
+    def copy(item, name="copy"):
+        return sync.sink(name, EVOLVING | {"from": ["shop.public.*"], "table": name,
+                                           "field.exclude.list": [item]})
+    sync.source(USERS)
+    right = capture(sync) + copy(TOPIC + ":email")
+    sync.weir.write(right)
+    sync.weir.start()
+    sync.expect("select count(*) from copy", 3)
+    for item in ("shop.pubilc.users:email", "public.users:email", "public.users.email"):
+        sync.reload(capture(sync) + copy(item))
+        problem(sync, "copy", f'"{item}" in field.exclude.list matches no')
+    sync.reload(right + copy("public.users:email", "second"))
+    wait_for(lambda: "so the column is written" in sync.weir.page("/health"), SECONDS, "a problem")
+    assert "secret" not in str(sync.target("table copy"))
+
+
+@full_scenario
 def rename_by_one_of_two_sources_stops_the_sinks(sync):
     def sources(*steps):
         return (capture(sync, topic="{table}", tables=["public.users"], smt=[UNWRAP, *steps]) +

@@ -437,6 +437,26 @@ def source_that_would_drop_the_types_is_refused(views):
 
 
 @full_scenario
+def rows_of_a_second_writer_are_found_when_it_leaves(views):
+    view = start(views)
+    views.more = View("twin", "id", LOW.replace("n from", "2 * n as n from")).text().replace(
+        '"to" = "twin"', '"to" = "some"')
+    views.weir.write(views.text())
+    assert "overwrite each other" in weir("plan", views.weir.file).stdout
+    views.run()
+    views.until(lambda: {"id": 5, "n": 10} in view.rows.values(), "the second writer")
+    views.source("insert into items values (10, 0)")
+    views.until(lambda: {"id": 10, "n": 0} in view.rows.values(), "a further row")
+    views.more = ""
+    views.weir.write(views.text())
+    assert "`weir reset some`" in weir("plan", views.weir.file).stdout
+    views.run()
+    views.blocked(view, "5 with other values.*weir reset some")
+    reset(views, "some")
+    is_right(views, view)
+
+
+@full_scenario
 def harmless_edit_over_unwrapped_rows(views):
     view = copy_of_unwrapped(views)
     views.more = views.more.replace(view.sql, view.sql + " where id > 0")
