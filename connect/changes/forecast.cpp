@@ -110,10 +110,11 @@ void forecast_reader(const component_edit& edit, component_plan& into) {
     const auto size = measure_input(offsets::access(*edit.now), edit.is_reset || has_same_input);
     if (!size) return add_unknown(size.error(), into);
     if (before == nullptr && size->has_offsets) {
-        into.add(
-            {effect_kind::leftover,
-             fmt::format("it continues at the offsets that the group {} already has", now.group),
-             "to read from the start instead, " + reset_command(now)});
+        into.add({effect_kind::leftover,
+                  fmt::format("it continues at the offsets that the group {} already has, so it "
+                              "repeats what a replacement has written meanwhile",
+                              now.group),
+                  "to read from the start instead, " + reset_command(now)});
     }
     if (edit.is_reset && now.kind == component_kind::transform) add_shortened(*size, into);
     if (!now.from_beginning && size->unread > 0) {
@@ -273,6 +274,13 @@ component_plan forecast(const component_edit& edit) {
         forecast_reader(edit, out);
     } else if (!has_plan_hook(*edit.now)) {
         forecast_source(edit, out);
+    }
+    if (edit.is_reset && now.kind == component_kind::source && now.type != "postgres") {
+        out.add({effect_kind::leftover,
+                 "the readers of its topic get the records again, also if you delete the topic, so "
+                 "their outputs have them twice",
+                 "to avoid that, first stop the readers and delete their outputs, and afterwards "
+                 "reset them"});
     }
     if (edit.is_reset && pipeline::drops_truncates(now)) {
         out.add({effect_kind::leftover,

@@ -207,6 +207,8 @@ read_result former_rows::watch_other_writers() {
     if (base::steady_ms() < writers_due_at_ms_) return {};
     writers_due_at_ms_ = base::steady_ms() + writer_check_interval_ms;
     const bool was_shared = std::exchange(is_shared_, !shared_outputs_of(setup_).empty());
+    if (is_shared_ && !was_shared)
+        base::log_info("{}: another component writes its output too", task_name(setup_));
     if (!was_shared || is_shared_) return {};
     row_replay replay(setup_, row_replay::claim::own_keys);
     if (replay.open() && !replay.has_tables()) return {};

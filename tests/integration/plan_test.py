@@ -467,6 +467,12 @@ def a_plan_names_the_unread_records_of_a_former_input(site):
 
 
 @full_scenario
+def the_reset_of_a_file_source_warns_of_its_readers(site):
+    start_log_copy(site)
+    assert "their outputs have them twice" in reset(site, "tail", status=3)
+
+
+@full_scenario
 def plans_name_the_events_that_a_view_repeats(site):
     site.capture = None
     view = site.add("pairs", "k", "select a.k from clicks a join clicks b on a.k = b.k group by 1")

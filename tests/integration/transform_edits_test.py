@@ -445,8 +445,7 @@ def rows_of_a_second_writer_are_found_when_it_leaves(views):
     assert "overwrite each other" in weir("plan", views.weir.file).stdout
     views.run()
     views.until(lambda: {"id": 5, "n": 10} in view.rows.values(), "the second writer")
-    views.source("insert into items values (10, 0)")
-    views.until(lambda: {"id": 10, "n": 0} in view.rows.values(), "a further row")
+    views.until(lambda: "some-0: another component writes" in views.weir.log(), "the first notices")
     views.more = ""
     views.weir.write(views.text())
     assert "`weir reset some`" in weir("plan", views.weir.file).stdout

@@ -241,7 +241,8 @@ class source_forecast {
                 WEIR_EFFECT_LOSS,
                 "a truncate event in each topic that it loads makes views and Postgres sinks "
                 "discard all rows "
-                "that they have from it, also a history of changes and the rows of other writers",
+                "that they have from it, also a history of changes and the rows of other writers; "
+                "SQL that reads _op or _before keeps its results, and gets all rows again",
                 "to keep a sink's rows, first set truncate.enabled = false there, or behind "
                 "SQL delete.enabled = false");
         }
