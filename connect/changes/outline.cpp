@@ -129,7 +129,9 @@ void add_unchanged_data(const component& before, const component& now, component
         into.add({effect_kind::loss,
                   fmt::format("{} does not get the results of the records that it has read so far",
                               other->to),
-                  "if its readers need them, afterwards " + reset_command(now)});
+                  "if its readers need them, afterwards " + reset_command(now) +
+                      "; if the input is a stream and that topic has results, first stop the "
+                      "transform and delete the topic, and last reset its readers"});
     }
     const bool skips = before.errors.tolerated != pipeline::tolerance::none ||
                        !before.errors.dead_letter_topic.empty();

@@ -55,7 +55,9 @@ void add_shared_outputs(const pipeline::component_list& all, const writer_edit& 
                       fmt::format("its rows stay in {}, which {} writes, and may have replaced "
                                   "rows of that component",
                                   each.text, name),
-                      "do not delete it; afterwards " + reset_command(*other)});
+                      "if they have the same keys, afterwards " + reset_command(*other) +
+                          " and follow its plan, because a reset alone repeats the records of a "
+                          "stream"});
         }
     }
 }
