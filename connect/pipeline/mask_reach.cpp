@@ -231,7 +231,7 @@ std::vector<mask_state> mask_states(const component& of) {
     }
     if (auto cause = find_misnamed_exclusion(of); !cause.empty())
         out.push_back({.checksum = checksum_of(cause), .cause = std::move(cause)});
-    // A sink finds such copies in its records. Flatten is a move.
+    // Only sources need this check of `add.fields`, because a sink checks each record for copies.
     const bool adds_fields = of.kind == component_kind::source && unwraps_rows(of);
     const auto copies = adds_fields ? unhidden_copies(of, {}) : std::vector<event_copy>();
     for (const auto& each : all_hidden_fields(of)) {
@@ -361,7 +361,7 @@ std::string check_masks(const mask_list& listed, const component& now) {
         if (cause.empty() && has_new_input && was_reached &&
             !is_listed(listed.unused, each.checksum))
             cause = each.unused;
-        // A mask that matches nothing in place of one that did has probably a typo.
+        // A new mask that matches no topic probably has a typo if it replaces another one.
         if (cause.empty() && has_lost_mask && !was_reached && !has_new_input) cause = each.unused;
         if (cause.empty()) continue;
         return cause +

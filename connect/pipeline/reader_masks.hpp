@@ -23,8 +23,8 @@ struct exposed_column {
     // column may be a namesake from another table.
     bool is_certain = false;
 };
-// The hidden columns that sinks get under other names or misname, whatever the former definitions
-// were.
+// The hidden columns that sinks would write because of an alias or a misnamed mask, whatever the
+// former definitions were.
 std::vector<exposed_column> find_exposed_columns(const component_list& all);
 
 // Why `writer` may not run; empty if it may.
