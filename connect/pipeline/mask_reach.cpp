@@ -93,22 +93,22 @@ std::vector<topic_mask> masks_of(const component& of) {
     return out;
 }
 
-// The name in an item of field.exclude.list that is probably meant for an input, but is not its
-// topic, as in "public.users:email" or "public.users.email". Empty for other items.
-std::string short_topic_in(const component& sink, const std::string& item) {
+// Whether an item of field.exclude.list probably means one of the sink's inputs but does not have
+// the form TOPIC:COLUMN, as with "public.users:email" or "public.users.email".
+bool misnames_topic(const component& sink, const std::string& item) {
     const auto changes_names = [](const auto& step) {
         return is_router(step) || short_type(step.type).starts_with("Flatten");
     };
     const bool has_colon = item.contains(':');
-    if (!has_colon && std::ranges::count(item, '.') < 2) return {};
-    if (std::ranges::any_of(sink.smt, changes_names)) return {};
-    auto name = item.substr(0, has_colon ? item.find(':') : item.rfind('.'));
+    if (!has_colon && std::ranges::count(item, '.') < 2) return false;
+    if (std::ranges::any_of(sink.smt, changes_names)) return false;
+    const auto name = item.substr(0, has_colon ? item.find(':') : item.rfind('.'));
     const auto is_read = [&](const std::string& pattern) {
         return std::ranges::any_of(sink.from,
                                    [&](const auto& each) { return patterns_meet(each, pattern); });
     };
-    if (is_read(name)) return has_colon ? "" : name;
-    return std::ranges::count(name, '.') < 2 && is_read("*." + name) ? name : "";
+    if (is_read(name)) return !has_colon;
+    return std::ranges::count(name, '.') < 2 && is_read("*." + name);
 }
 
 // Whether the definition shows that the mask misses topics that it is probably meant for.
@@ -323,7 +323,7 @@ std::string find_unmasked_twin(const mask_list& listed, const component& now, st
 
 std::string find_misnamed_exclusion(const component& sink) {
     for (const auto& each : list_of(sink, exclude_option)) {
-        if (short_topic_in(sink, each).empty()) continue;
+        if (!misnames_topic(sink, each)) continue;
         return fmt::format(
             "\"{}\" in field.exclude.list matches no column, because an item is COLUMN or "
             "TOPIC:COLUMN with the whole name of the topic",

@@ -43,8 +43,9 @@ bool lists_exclude(const component& source, const std::string& kind, std::string
 
 // For a template such as "shop.{table}", whose topics do not show the schema.
 bool lists_only_other_tables(const component& source, std::string_view topic) {
-    const auto prefix_size = pattern_of_source(source).size() - 1;
-    if (pattern_of_source(source).find('*') != prefix_size) return false;
+    const auto topics = pattern_of_source(source);
+    const auto prefix_size = topics.size() - 1;
+    if (topics.find('*') != prefix_size) return false;
     const auto table = base::lower(topic.substr(prefix_size));
     bool has_inclusions = false;
     for (const auto& each : list_of(source, "tables")) {

@@ -5,7 +5,7 @@
 
 namespace weir::connect::worker {
 
-// False for a missing key, and for one that Weir has generated for a table without a key.
+// Whether the key identifies a row. The keys that Weir generates for keyless tables do not.
 bool is_row_key(std::optional<std::string_view> key);
 // Whether its header says that a capture has written it.
 bool is_captured(const kafka::message& record);
