@@ -10,7 +10,7 @@ THIRD = "for values from (20) to (30);"
 TREE = """select inhrelid::regclass::text, inhparent::regclass::text, pg_get_expr(relpartbound, oid)
     from pg_inherits join pg_class on oid = inhrelid where relkind in ('r', 'p')"""
 TABLES = "select oid::regclass::text from pg_class where relkind in ('r', 'p') and " \
-         "relnamespace::regnamespace::text not in ('pg_catalog', 'information_schema', 'weir')"
+         "relnamespace::regnamespace::text !~ '^(pg_|information_schema$|weir$)'"
 
 
 def follow(sync, *transactions):

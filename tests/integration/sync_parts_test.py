@@ -2,7 +2,7 @@
 Method: short scenarios (sync_pair.py)."""
 import json
 
-from sync_follow import follow, in_one_backlog, wait_for_problem
+from sync_follow import EVENTS, ROWS, THIRD, follow, in_one_backlog, wait_for_problem
 from sync_pair import DEBEZIUM, EVOLVING, LARGE, full_scenario, main, scenario
 from sync_schemas import BOOKS, MIRROR, PARTS, SHELF
 
@@ -215,6 +215,14 @@ def basic_reports_columns_that_it_cannot_follow(sync):
 
 
 @full_scenario
+def a_number_that_becomes_text_is_a_problem(sync):
+    sync.source("create table t(id int primary key, zip int); insert into t values (1, 1)")
+    sync.start(source=DEBEZIUM).equal("t")
+    sync.source("alter table t alter zip type text; insert into t values (2, '007')")
+    wait_for_problem(sync, "column zip of table public.t has the type integer, which rounds")
+
+
+@full_scenario
 def a_column_returns_with_another_type(sync):
     sync.source("create table t(id int primary key, x int); insert into t values (1, 5)")
     sync.start().streaming()
@@ -303,6 +311,61 @@ def a_changed_check_returns_to_all_partitions(sync):
     sync.equal("a")
     sync.expect("select conrelid::regclass::text from pg_constraint where conname = 'ck'",
                 "a", "a1", "a2")
+
+
+PARENT_PARTS = """create table kind(id int primary key); insert into kind values (1);
+    alter table events add kind int default 1 references kind deferrable initially deferred,
+        add constraint small check (id < 100), add constraint once unique (v, day);
+    create index by_v on events (lower(v));"""
+
+
+@full_scenario
+def a_parent_gets_its_parts(sync):
+    sync.source(EVENTS + ROWS + PARENT_PARTS)
+    sync.start(MIRROR).expect_same(PARTS)
+    for each in ("alter index by_v rename to by_text; alter table events rename constraint small "
+                 "to low", "create table later (like events including all); alter table later "
+                 f"rename to events_3; alter table events attach partition events_3 {THIRD}",
+                 "drop table events_1, events_2", "alter table events drop constraint once",
+                 "create unique index again on events (day, kind)"):
+        follow(sync, each)
+        sync.expect_same(PARTS.replace("conname::text", "(conname ~ 'pkey' or null)::text")
+                         + " and indexname !~ 'pkey'")
+
+
+@full_scenario
+def a_new_partition_violates_a_dropped_part_of_its_parent(sync):
+    sync.source(EVENTS + ROWS + PARENT_PARTS)
+    sync.start(MIRROR).expect_same(PARTS)
+    in_one_backlog(sync, "events_3", f"""alter table events drop constraint small,
+        drop constraint once; create table events_3 partition of events {THIRD}
+        insert into events values (100, 20, 'last'), (101, 20, 'last')""")
+    follow(sync, "insert into events values (102, 1, '1')")
+    sync.expect_same(PARTS)
+
+
+COLLATIONS = """select attrelid::regclass::text, attname, attcollation::regcollation::text,
+    attnotnull from pg_attribute where attname in ('name', 'big', 'v') and attrelid >= 16384
+    and attrelid::regclass::text !~ '^weir' order by 1, 2"""
+
+
+@full_scenario
+def a_mirror_gets_collations(sync):
+    caseless = "create collation caseless (provider = icu, locale = 'und-u-ks-level2', " \
+               "deterministic = false);"
+    sync.source(EVENTS + ROWS + caseless + """create table t(id int primary key,
+            name text collate "und-x-icu", big text not null generated always as (upper(name)) stored);
+        create table u(name text collate caseless primary key,
+            big text collate "C" generated always as (name || '!') stored);
+        insert into t values (1, 'straße'); insert into u values ('a')""")
+    sync.start(MIRROR).expect("select big from t", "STRASSE")
+    wait_for_problem(sync, "public.u does not have the source's collations: .*caseless")
+    sync.target(caseless)
+    for each in ("update u set name = 'A'", 'alter table events alter v type text collate "C"',
+                 "alter table events alter v type varchar",
+                 "alter table t alter big drop not null; insert into t values (2, null)"):
+        follow(sync, each)
+        sync.expect_same(COLLATIONS)
 
 
 @full_scenario

@@ -135,11 +135,8 @@ def relatives_keep_a_dropped_column(sync):
     sync.apply("events", """alter table events detach partition events_1; alter table events drop v;
         insert into events values (99, 15)""")
     sync.expect_same(TREE)
-    if sync.target.value("select count(v) from events_1") == 0:
-        wait_for_problem(sync, "events_1 lacks the values of column v")
-        assert weir("snapshot", "shop", "public.events_1", "--file", sync.weir.file).returncode == 0
     sync.equal("events_1")
-    sync.until(lambda: "lacks" not in sync.weir.page("/health"), "the problem ends")
+    assert "lacks" not in sync.weir.page("/health")
 
 
 @full_scenario
@@ -314,6 +311,29 @@ def old_rows_in_a_partition_of_the_target(sync):
     wait_for_problem(sync, "events has the rows of old")
     sync.target("drop table old")
     sync.until(lambda: "rows of old" not in sync.weir.page("/health"), "the problem ends")
+
+
+@full_scenario
+def a_detached_partition_keeps_its_columns(sync):
+    sync.source(EVENTS + ROWS + f"""alter table events add n numeric default 1.5, add gone int
+        default 7; create table events_3 partition of events {THIRD[:-1]} partition by hash (id);
+        create table events_4 partition of events_3 for values with (modulus 1, remainder 0);
+        insert into events values (20, 20)""")
+    sync.start(MIRROR).streaming()
+    follow(sync, """alter table events detach partition events_2;
+        alter table events detach partition events_3;
+        alter table events alter n type int, drop gone; update events set v = 'new'""")
+    assert not sync.weir.trace("copy")
+
+
+@full_scenario
+def a_parent_that_only_the_target_has_is_reported(sync):
+    sync.source(EVENTS + ROWS)
+    sync.start(MIRROR).streaming()
+    follow(sync, "drop table events_1; alter table events detach partition events_2")
+    sync.verb("verify", 0)
+    sync.source("drop table events")
+    assert "only the target has this partitioned table" in sync.verb("verify", 1)
 
 
 @full_scenario

@@ -226,7 +226,8 @@ def cutover_refuses_another_primary_key(sync):
     sync.source("""create table t(id int primary key, u int not null); insert into t values (1, 2);
         create unique index t_u on t(u); alter table t replica identity using index t_u""")
     sync.start().streaming()
-    assert "missing: the target's public.t lacks the primary key of id" in sync.verb("cutover", 1)
+    assert "missing: column id of public.t is in the primary key only in the source" in \
+        sync.verb("cutover", 1)
 
 
 @full_scenario

@@ -169,6 +169,7 @@ struct table_facts {
         std::uint32_t written_by = 0;
         bool fills_old_rows = false;  // it was added with a default, without a rewrite
         std::string missing = {};     // that default, as text
+        std::string collation = {};   // as SQL; empty: none, or the database's default
     };
     struct key_index {
         oid origin = 0;  // its constraint, or the index itself; 0: there is none

@@ -104,6 +104,7 @@ database_result<void> read_columns(sql_session& on, const string& ids, const tab
         "coalesce(d.xmin, a.xmin) AS xmin, a.atthasmissing, c.relfilenode, c.reltoastrelid, " +
             string(collation_column) +
             "array_to_string(a.attmissingval, '') AS missing, "
+            "nullif(nullif(a.attcollation, 0), 100)::regcollation AS collation_name, "
             "a.attgenerated, pg_get_expr(d.adbin, d.adrelid) AS initial, "
             "has_column_privilege(a.attrelid, a.attnum, 'SELECT') AS can_select FROM pg_attribute "
             "a "
@@ -128,7 +129,8 @@ database_result<void> read_columns(sql_session& on, const string& ids, const tab
                                   .number = each.number,
                                   .written_by = row.number<std::uint32_t>("xmin"),
                                   .fills_old_rows = row.is_true("atthasmissing"),
-                                  .missing = row.string("missing")});
+                                  .missing = row.string("missing"),
+                                  .collation = row.string("collation_name")});
         table.versions_file = row.number<std::uint32_t>("relfilenode");
         table.toast = row.number<oid>("reltoastrelid");
         const auto generated = row.text("attgenerated");

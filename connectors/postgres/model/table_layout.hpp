@@ -22,6 +22,12 @@ using numbered_columns = std::vector<numbered_column>;
 // The numbers are stored (source/slot/FORMAT.md).
 enum class owed_repair : std::uint8_t { none = 0, back_fill = 1, truncate_and_back_fill = 2 };
 
+// A partition that has left a tree of partitions since its last definition.
+struct detached_table {
+    oid id = 0;
+    std::size_t parents_kept = 0;  // more than 0 if one of its parents was detached with it
+};
+
 struct table_layout {
     oid id = 0;  // 0: no definition was written
     numbered_columns columns = {};

@@ -203,12 +203,9 @@ std::vector<std::string> roundings_of(const outline_change& change, const target
                           " lacks the values of its former name " + *alias + "; ");
         if (earlier == nullptr || earlier->has_type_of(each) || !index) continue;
         const auto& column = table.columns[*index];
-        // Without `exact`, a mode of the source may write the same values as text.
-        const bool is_text =
-            each.type == "text" && (!is_captured || change.now.is_view || change.now.is_exact);
         const bool parses_text =
-            is_text && (column.family == type_family::number ||
-                        column.family == type_family::decimal || may_round(column));
+            each.type == "text" && (column.family == type_family::number ||
+                                    column.family == type_family::decimal || may_round(column));
         const bool is_encoded =
             (each.type == "text" || each.type == "numeric") && column.family == type_family::bytea;
         // A string that has become a union or a record.

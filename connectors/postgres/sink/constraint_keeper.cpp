@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <ranges>
+#include <utility>
 
 #include "base/text/java_hash.hpp"
 #include "connectors/postgres/database/table_parts.hpp"
+#include "connectors/postgres/sink/part_sql.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -16,57 +18,9 @@ constexpr auto primary_key_entry = "PRIMARY KEY";
 // There, it precedes the table that gets a part as the source defines it.
 constexpr std::string_view owner_prefix = "ON ";
 
-// The topmost table that has the constraint, and its name there.
-constexpr auto constraint_owner_query = R"(
-WITH RECURSIVE up AS (
-  SELECT conrelid, conname, conparentid, coninhcount, 0 AS depth FROM pg_constraint WHERE oid = $1
-  UNION ALL
-  SELECT k.conrelid, k.conname, k.conparentid, k.coninhcount, depth + 1 FROM up
-  JOIN pg_inherits ON inhrelid = up.conrelid JOIN pg_constraint k ON k.conrelid = inhparent
-    AND (k.oid = up.conparentid OR k.contype = 'c' AND k.conname = up.conname))
-SELECT conrelid::regclass AS owner, conname AS name FROM up ORDER BY depth DESC LIMIT 1)";
-
-constexpr auto index_owner_query = R"(
-SELECT indrelid::regclass AS owner, relname AS name, indexrelid::regclass AS index FROM pg_index
-JOIN pg_class c ON c.oid = indexrelid
-WHERE indexrelid = coalesce(pg_partition_root($1::oid), $1::oid))";
-
-std::string add_statement(const table_part& part, const std::string& table) {
-    const auto name = connection::identifier(part.name);
-    if (part.is_index())
-        return (part.kind == part_kind::index ? "CREATE INDEX " : "CREATE UNIQUE INDEX ") + name +
-               " ON " + table + " " + part.sql;
-    return "ALTER TABLE " + table +
-           (part.kind == part_kind::generated ? " ADD COLUMN " : " ADD CONSTRAINT ") + name + " " +
-           part.sql;
-}
-
-const table_part* part_named(const std::vector<table_part>& parts, const std::string& label) {
-    const auto found = std::ranges::find(parts, label, &table_part::label);
-    return found == parts.end() ? nullptr : &*found;
-}
-
 // A rename of a column changes a part's SQL, and a change of its type the OID.
 bool is_same_part(const known_part& before, const table_part* now) {
     return now != nullptr && (now->id == before.id || base::java_hash(now->sql) == before.checksum);
-}
-
-std::string rename_statement(const target_table& table, const table_part& part,
-                             const std::string& name) {
-    const auto names = connection::identifier(part.name) + (part.is_index() ? " RENAME" : "") +
-                       " TO " + connection::identifier(name);
-    if (part.is_index())
-        return "ALTER INDEX " + connection::identifier(table.name.schema) + "." + names;
-    return "ALTER TABLE " + table.name.quoted() +
-           (part.kind == part_kind::generated ? " RENAME COLUMN " : " RENAME CONSTRAINT ") + names;
-}
-
-bool has_index(const table_part& part) {
-    return part.is_index() || part.kind == part_kind::unique || part.kind == part_kind::exclusion;
-}
-
-bool have_same_sql(const table_part& one, const table_part& other) {
-    return one.kind == other.kind && without_public(one.sql) == without_public(other.sql);
 }
 
 // A message may be in any language, and its detail has the row's values.
@@ -106,6 +60,10 @@ bool can_be_written_with(const table_part& part, const sink_options& options) {
 
 void constraint_keeper::note_parts(table_feed& feed) {
     if (!feed.outline->parts) return;
+    for (const auto& each : feed.outline->columns) {
+        if (!each.collation.empty() && feed.noted->note.collated_columns.insert(each.number).second)
+            tables_.notes().note_change(*feed.noted);
+    }
     for (const auto& each : *feed.outline->parts) {
         const known_part known = {each.id, base::java_hash(each.sql)};
         if (feed.noted->note.parts.try_emplace(each.label(), known).second)
@@ -119,23 +77,16 @@ database_result<std::vector<table_part>> constraint_keeper::parts_of(const targe
     return std::move((*found)[table.id]);
 }
 
-database_result<constraint_keeper::part_statements> constraint_keeper::statements_of(
-    const target_table& table, const table_part& part) {
+constraint_keeper::part_statements constraint_keeper::statements_of(const target_table& table,
+                                                                    table_part part) {
     if (part.kind == part_kind::generated) {
         const auto& column = table.columns[*table.index_of(part.name)];
-        return part_statements{
-            "ALTER TABLE " + table.owner_of(column) + " DROP COLUMN " + column.quoted, ""};
+        return {"ALTER TABLE " + table.owner_of(column) + " DROP COLUMN " + column.quoted, ""};
     }
-    const auto found = database_.session().query_row(
-        part.is_index() ? index_owner_query : constraint_owner_query, {std::to_string(part.id)});
-    if (!found) return std::unexpected(found.error());
-    auto topmost = part;
-    topmost.name = found->string("name");
-    const auto owner = found->string("owner");
-    return part_statements{part.is_index() ? "DROP INDEX " + found->string("index")
-                                           : "ALTER TABLE " + owner + " DROP CONSTRAINT " +
-                                                 connection::identifier(topmost.name),
-                           add_statement(topmost, owner), owner};
+    const auto owner =
+        part.origin ? target_name{part.origin->schema, part.origin->table} : table.name;
+    if (part.origin) part.name = part.origin->name;
+    return {drop_statement(part, owner), add_statement(part, owner.quoted()), owner.quoted()};
 }
 
 database_result<bool> constraint_keeper::suspend_part(table_feed& feed, const std::string& name,
@@ -153,7 +104,7 @@ void constraint_keeper::note_suspended(table_feed& feed, const std::string& name
     tables_.notes().note_change(*feed.noted);
 }
 
-database_result<bool> constraint_keeper::suspend_not_null(table_feed& feed) {
+database_result<bool> constraint_keeper::suspend_not_null(table_feed& feed, bool may_be_newer) {
     const auto& table = feed.table->writer->table();
     const auto outline = as_configured(*feed.outline, options_, feed.stored.topic);
     bool has_way = false;
@@ -161,8 +112,16 @@ database_result<bool> constraint_keeper::suspend_not_null(table_feed& feed) {
         const auto* defined = outline.find(each.name);
         const auto name = std::string(not_null_prefix) + each.name;
         const bool gets_value = defined != nullptr ? defined->is_required : each.has_default;
-        if (!each.is_required || gets_value || feed.noted->note.suspended.contains(name)) continue;
+        if (!each.is_required || feed.noted->note.suspended.contains(name)) continue;
         const auto alter = "ALTER TABLE " + table.owner_of(each) + " ALTER COLUMN " + each.quoted;
+        if (each.is_generated && options_.mirrors() && feed.noted->note.parts.contains(each.name)) {
+            // The next commit sets it again if the source still has it.
+            const auto refused = try_change(database_, alter + " DROP NOT NULL", host_);
+            if (!refused) return std::unexpected(refused.error());
+            feed.has_parts = false;
+            has_way |= refused->empty();
+        }
+        if (gets_value || !may_be_newer) continue;
         const auto done =
             suspend_part(feed, name, {alter + " DROP NOT NULL", alter + " SET NOT NULL"}, false);
         if (!done) return done;
@@ -214,61 +173,89 @@ database_result<bool> constraint_keeper::suspend(table_feed& feed,
     // Old records may violate what the source has added since. If the constraint is the target's
     // own, that shows only at the commit, when no record can be skipped.
     const bool may_be_newer = feed.is_replaying && !tables_.tolerates();
-    if (violation.sqlstate == "23502") return may_be_newer ? suspend_not_null(feed) : false;
+    if (violation.sqlstate == "23502") return suspend_not_null(feed, may_be_newer);
     const auto& table = feed.table->writer->table();
     const auto parts = parts_of(table);
     if (!parts) return std::unexpected(parts.error());
     const auto* part = violated_part(*parts, violation);
     if (part == nullptr) return suspend_primary_key(feed, violation);
-    if (!may_be_newer && !feed.noted->note.parts.contains(part->label())) return false;
+    const bool is_known = feed.noted->note.parts.contains(part->label());
+    if (!is_known && part->origin && part->kind != part_kind::foreign_key) {
+        if (auto done = suspend_inherited(*part); done != false) return done;
+    }
+    if (!may_be_newer && !is_known) return false;
     // Without `skip`, tables are written in an order that foreign keys do not allow.
     if (part->kind == part_kind::foreign_key && feed.outline->parts &&
         part_named(*feed.outline->parts, part->label()) != nullptr)
         return false;
-    if (part->kind == part_kind::foreign_key && !feed.noted->note.parts.contains(part->label()))
-        return false;
-    const auto sql = statements_of(table, *part);
-    if (!sql) return std::unexpected(sql.error());
-    return suspend_part(feed, part->label(), *sql, has_index(*part));
+    if (part->kind == part_kind::foreign_key && !is_known) return false;
+    return suspend_part(feed, part->label(), statements_of(table, *part), has_index(*part));
 }
 
-database_result<void> constraint_keeper::drop_known(
-    table_feed& feed, const target_table& table,
-    const std::function<bool(const table_part&)>& is_wanted, std::vector<dropped_part>& into) {
+// A new partition gets its parent's parts, which only its siblings may know as the source's.
+database_result<bool> constraint_keeper::suspend_inherited(const table_part& part) {
+    const auto family = database_.session().query(
+        "SELECT c.oid AS owner, nspname, relname FROM pg_partition_tree($1::oid) "
+        "JOIN pg_class c ON c.oid = relid JOIN pg_namespace n ON n.oid = relnamespace",
+        {std::to_string(part.origin->table_id)});
+    if (!family) return std::unexpected(family.error());
+    const auto is_same = [&](const table_part& each) {
+        return each.kind == part.kind && each.origin == part.origin;
+    };
+    std::vector<dropped_part> dropped;
+    for (const auto& each : *family) {
+        if (auto done = drop_known_of(each, is_same, dropped); !done)
+            return std::unexpected(done.error());
+        if (dropped.empty()) continue;
+        note_suspended(*dropped[0].feed, dropped[0].name, dropped[0].sql.add);
+        return true;
+    }
+    return false;
+}
+
+database_result<void> constraint_keeper::drop_known(table_feed& feed, const target_table& table,
+                                                    const part_filter& is_wanted,
+                                                    std::vector<dropped_part>& into) {
     auto parts = parts_of(table);
     if (!parts) return std::unexpected(parts.error());
     // Foreign keys come last among the parts, and must go before the indexes that they need.
     for (const auto& each : std::views::reverse(*parts)) {
         if (!feed.noted->note.parts.contains(each.label()) || !is_wanted(each)) continue;
         const auto sql = statements_of(table, each);
-        const auto refused =
-            sql ? try_change(database_, sql->drop, host_) : std::unexpected(sql.error());
+        const auto refused = try_change(database_, sql.drop, host_);
         if (!refused) return std::unexpected(refused.error());
-        if (refused->empty()) into.push_back({&feed, each.label(), *sql});
+        if (refused->empty()) into.push_back({&feed, each.label(), sql});
     }
     return {};
 }
 
 // May run while a table is written, so it neither flushes nor reloads one.
+database_result<void> constraint_keeper::drop_known_of(const named_row& table,
+                                                       const part_filter& is_wanted,
+                                                       std::vector<dropped_part>& into) {
+    const target_table owner = {.name = {table.string("nspname"), table.string("relname")},
+                                .id = table.number<oid>("owner")};
+    for (auto* feed : tables_.all_feeds()) {
+        if (feed->table->name != owner.name) continue;
+        auto done = tables_.find_note(*feed);
+        if (done) done = drop_known(*feed, owner, is_wanted, into);
+        if (!done) return done;
+        feed->table->is_outdated = true;
+    }
+    return {};
+}
+
 database_result<void> constraint_keeper::drop_keys_to(const sink_table& table,
                                                       std::vector<dropped_part>& into) {
     const auto keys = database_.session().query(
-        "SELECT k.oid, conrelid, nspname, relname FROM pg_constraint k "
+        "SELECT k.oid, conrelid AS owner, nspname, relname FROM pg_constraint k "
         "JOIN pg_class c ON c.oid = conrelid JOIN pg_namespace n ON n.oid = relnamespace WHERE "
         "confrelid = $1::oid",
         {std::to_string(table.writer->table().id)});
     if (!keys) return std::unexpected(keys.error());
     for (const auto& key : *keys) {
-        const target_table owner = {.name = {key.string("nspname"), key.string("relname")},
-                                    .id = key.number<oid>("conrelid")};
         const auto is_key = [&](const auto& each) { return each.id == key.number<oid>("oid"); };
-        for (auto* other : tables_.all_feeds()) {
-            if (other->table->name != owner.name) continue;
-            auto done = tables_.find_note(*other);
-            if (done) done = drop_known(*other, owner, is_key, into);
-            if (!done) return done;
-            other->table->is_outdated = true;
-        }
+        if (auto done = drop_known_of(key, is_key, into); !done) return done;
     }
     return {};
 }
@@ -396,15 +383,17 @@ refusal constraint_keeper::drop_or_rename(table_feed& feed, const table_part& ow
     const auto& parts = *feed.outline->parts;
     const auto renamed = std::ranges::find(parts, source_id, &table_part::id);
     if (renamed != parts.end() && renamed->name != own.name) {
-        auto refused = try_change(database_, rename_statement(table, own, renamed->name), host_);
+        auto refused =
+            try_change(database_, rename_statement(own, table.name, renamed->name), host_);
         if (!refused || refused->empty()) return refused;
     }
-    const auto sql = statements_of(table, own);
-    return sql ? try_change(database_, sql->drop, host_) : std::unexpected(sql.error());
+    return try_change(database_, statements_of(table, own).drop, host_);
 }
 
 // The target's part follows a rename or a new type of its column by itself.
-refusal constraint_keeper::drop_outdated(table_feed& feed, const std::vector<table_part>& stored) {
+refusal constraint_keeper::drop_outdated(table_feed& feed) {
+    const auto stored = parts_of(feed.table->writer->table());
+    if (!stored) return std::unexpected(stored.error());
     auto& known = feed.noted->note.parts;
     for (const auto& [name, before] : std::map(known)) {
         const auto* now = part_named(*feed.outline->parts, name);
@@ -415,7 +404,7 @@ refusal constraint_keeper::drop_outdated(table_feed& feed, const std::vector<tab
         // A new part with the same SQL may be on a new column that has taken a former one's name.
         const bool may_differ =
             !stays || after.id != before.id || now->kind != part_kind::generated;
-        const auto* own = may_differ ? part_named(stored, name) : nullptr;
+        const auto* own = may_differ ? part_named(*stored, name) : nullptr;
         if (own != nullptr && (now == nullptr || !have_same_sql(*own, *now))) {
             if (auto refused = drop_or_rename(feed, *own, before.id); refused != "") return refused;
         }
@@ -423,6 +412,31 @@ refusal constraint_keeper::drop_outdated(table_feed& feed, const std::vector<tab
         if (now != nullptr) known[name] = after;
         if (!stays) feed.noted->note.suspended.erase(name);
         tables_.notes().note_change(*feed.noted);
+    }
+    return "";
+}
+
+// A column whose source has never had a collation keeps the one that the user has given it.
+refusal constraint_keeper::collate(table_feed& feed) {
+    const auto& table = feed.table->writer->table();
+    for (const auto& each : as_configured(*feed.outline, options_, feed.stored.topic).columns) {
+        const auto index = table.index_of(each.name);
+        if (!index || !feed.noted->note.collated_columns.contains(each.number)) continue;
+        const auto& column = table.columns[*index];
+        if (without_public(column.collation) == without_public(each.collation)) continue;
+        const auto sql = "ALTER TABLE " + table.owner_of(column) + " ALTER COLUMN " +
+                         column.quoted + " TYPE " + column.declared_type +
+                         (each.collation.empty() ? "" : " COLLATE " + each.collation);
+        auto refused = try_change(database_, sql, host_);
+        if (refused == "") continue;
+        if (!refused || !refused->contains("generated column")) return refused;
+        const auto attempt = [&]() -> database_result<void> {
+            refused = try_change(database_, sql, host_);
+            if (refused == "") return {};
+            return refused ? obstacle(*refused) : std::unexpected(refused.error());
+        };
+        const auto forced = force(feed, obstacle(*refused).error(), attempt);
+        if (!forced) return refused == "" ? std::unexpected(forced.error()) : refused;
     }
     return "";
 }
@@ -472,19 +486,40 @@ refusal constraint_keeper::complete_primary_key(table_feed& feed) {
     return add_primary_key(feed, outline, "");
 }
 
+refusal constraint_keeper::require_generated(const table_feed& feed) {
+    const auto& table = feed.table->writer->table();
+    for (const auto& column : table.columns) {
+        const auto* part =
+            column.is_generated ? part_named(*feed.outline->parts, column.name) : nullptr;
+        if (part == nullptr || column.is_required == part->is_required) continue;
+        const auto sql = "ALTER TABLE " +
+                         (part->is_required ? table.reference : table.owner_of(column)) +
+                         " ALTER COLUMN " + column.quoted +
+                         (part->is_required ? " SET NOT NULL" : " DROP NOT NULL");
+        if (auto refused = try_change(database_, sql, host_); refused != "") return refused;
+    }
+    return "";
+}
+
 refusal constraint_keeper::build(table_feed& feed, const table_part& part,
                                  const std::vector<table_part>& stored) {
     const auto& table = feed.table->writer->table();
     const bool is_column = part.kind == part_kind::generated;
-    // A partition gets its indexes from its parent, under names that Postgres chooses.
-    const auto is_same = [&](const table_part& each) {
-        return (each.name == part.name && has_index(each) == has_index(part)) ||
-               (!is_column && !table.root.empty() && have_same_sql(each, part));
+    const auto has_name = [&](const table_part& each) {
+        return each.name == part.name && has_index(each) == has_index(part);
     };
-    if (std::ranges::any_of(stored, is_same) || (is_column && table.index_of(part.name))) return "";
+    if (std::ranges::any_of(stored, has_name) || (is_column && table.index_of(part.name)))
+        return "";
     if (is_column && !options_.writes(feed.stored.topic, part.name)) return "";
     if (!is_legal_name(part.name) || !is_sql_clause(part.sql))
         return "its definition has an invalid part " + part.name;
+    // A partition gets its parts from its parent, under names that Postgres chooses.
+    for (const auto& each : table.root.empty() || is_column ? std::vector<table_part>() : stored) {
+        if (!have_same_sql(each, part) || part_named(*feed.outline->parts, each.label())) continue;
+        const auto renamed =
+            try_change(database_, rename_statement(each, table.name, part.name), host_);
+        return renamed ? "" : renamed;
+    }
     const auto skip = [&](const std::string& reason) {
         tables_.warn_once(part.name + " of table " + table.name.text() +
                           " is not copied: " + reason);
@@ -536,24 +571,53 @@ refusal constraint_keeper::check_generated(table_feed& feed) {
     return "";
 }
 
-refusal constraint_keeper::mirror(table_feed& feed, stage at) {
-    if (!feed.outline->parts) return "";
+refusal constraint_keeper::build_all(table_feed& feed, bool builds_links) {
     const auto stored = parts_of(feed.table->writer->table());
     if (!stored) return std::unexpected(stored.error());
-    auto out = at == stage::drop    ? drop_outdated(feed, *stored)
-               : at == stage::build ? complete_columns(feed)
-               : at == stage::key   ? complete_primary_key(feed)
-                                    : "";
+    auto out = builds_links ? "" : complete_columns(feed);
     for (const auto& each : *feed.outline->parts) {
-        if (!out || at != (each.kind == part_kind::foreign_key ? stage::link : stage::build))
-            continue;
+        if (!out || builds_links != (each.kind == part_kind::foreign_key)) continue;
         // The first refusal may be the cause of the others.
         if (auto refused = build(feed, each, *stored); !refused || out->empty())
             out = std::move(refused);
     }
+    return out;
+}
+
+bool constraint_keeper::has_work(const table_feed& feed, stage at) {
+    if (!feed.outline->parts) return false;
+    const auto is_inherited = [&](const table_part& each) {
+        return each.origin && (each.kind == part_kind::foreign_key) == (at == stage::link_parents);
+    };
+    if (at == stage::build_parents || at == stage::link_parents)
+        return std::ranges::any_of(*feed.outline->parts, is_inherited);
+    return at != stage::collate || !feed.noted->note.collated_columns.empty();
+}
+
+refusal constraint_keeper::run_stage(table_feed& feed, stage at) {
+    switch (at) {
+        case stage::drop:
+            return drop_outdated(feed);
+        case stage::collate:
+            return collate(feed);
+        case stage::key:
+            if (auto refused = require_generated(feed); refused != "") return refused;
+            return complete_primary_key(feed);
+        case stage::build:
+        case stage::link:
+            return build_all(feed, at == stage::link);
+        case stage::build_parents:
+        case stage::link_parents:
+            return parents_.build(feed, at == stage::link_parents);
+    }
+    std::unreachable();
+}
+
+refusal constraint_keeper::mirror(table_feed& feed, stage at) {
+    auto out = run_stage(feed, at);
     if (out && !out->empty())
-        out->insert(0, "table " + feed.table->name.text() +
-                           " does not have the source's constraints and indexes: ");
+        out->insert(0, "table " + feed.table->name.text() + " does not have the source's " +
+                           (at == stage::collate ? "collations: " : "constraints and indexes: "));
     return out;
 }
 

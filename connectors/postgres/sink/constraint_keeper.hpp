@@ -3,8 +3,7 @@
 // runs within the sink's transaction.
 #pragma once
 
-#include "connectors/postgres/sink/table_set.hpp"
-#include "connectors/postgres/sink/table_tree.hpp"
+#include "connectors/postgres/sink/parent_parts.hpp"
 
 namespace weir::connectors::postgres {
 
@@ -12,7 +11,11 @@ class constraint_keeper {
   public:
     constraint_keeper(target_database& database, table_set& tables, const sink_options& options,
                       sdk::host host)
-        : database_(database), tables_(tables), options_(options), host_(host) {}
+        : database_(database),
+          tables_(tables),
+          options_(options),
+          host_(host),
+          parents_(database, tables, options, host) {}
 
     // Remembers that the parts of the feed's definition are the source's.
     void note_parts(table_feed& feed);
@@ -29,7 +32,16 @@ class constraint_keeper {
     refusal restore(table_feed& feed, bool is_loading);
 
     // In this order for all tables, because names pass between tables and keys refer to others.
-    enum class stage : std::uint8_t { drop, build, key, link };
+    enum class stage : std::uint8_t {
+        drop,
+        collate,
+        build,
+        key,
+        build_parents,
+        link,
+        link_parents
+    };
+    static bool has_work(const table_feed& feed, stage at);
     refusal mirror(table_feed& feed, stage at);
     // Without `mirror`: reports a generated column that the target computes differently.
     refusal check_generated(table_feed& feed);
@@ -42,19 +54,22 @@ class constraint_keeper {
         std::string owner = {};
     };
     database_result<std::vector<table_part>> parts_of(const target_table& table);
-    database_result<part_statements> statements_of(const target_table& table,
-                                                   const table_part& part);
+    static part_statements statements_of(const target_table& table, table_part part);
     struct dropped_part {
         table_feed* feed;
         std::string name;
         part_statements sql;  // without `add` for a generated column
     };
+    using part_filter = std::function<bool(const table_part&)>;
     database_result<void> drop_known(table_feed& feed, const target_table& table,
-                                     const std::function<bool(const table_part&)>& is_wanted,
-                                     std::vector<dropped_part>& into);
+                                     const part_filter& is_wanted, std::vector<dropped_part>& into);
+    // `table` has the columns `owner` (its OID), `nspname` and `relname`.
+    database_result<void> drop_known_of(const named_row& table, const part_filter& is_wanted,
+                                        std::vector<dropped_part>& into);
     database_result<void> drop_keys_to(const sink_table& table, std::vector<dropped_part>& into);
     refusal add_again(const table_feed& feed, const std::string& sql, const table_part* defined);
-    database_result<bool> suspend_not_null(table_feed& feed);
+    database_result<bool> suspend_not_null(table_feed& feed, bool may_be_newer);
+    database_result<bool> suspend_inherited(const table_part& part);
     database_result<bool> suspend_primary_key(table_feed& feed, const database_error& violation);
     database_result<bool> suspend_part(table_feed& feed, const std::string& name,
                                        const part_statements& sql, bool is_unique);
@@ -64,16 +79,21 @@ class constraint_keeper {
                             const std::string& name);
     refusal restore_primary_key(table_feed& feed, const table_outline& outline);
     refusal drop_or_rename(table_feed& feed, const table_part& own, std::uint32_t source_id);
-    refusal drop_outdated(table_feed& feed, const std::vector<table_part>& stored);
+    refusal drop_outdated(table_feed& feed);
+    refusal collate(table_feed& feed);
+    refusal require_generated(const table_feed& feed);
     // Adds a missing key, and NOT NULL.
     refusal complete_columns(table_feed& feed);
     refusal complete_primary_key(table_feed& feed);
     refusal build(table_feed& feed, const table_part& part, const std::vector<table_part>& stored);
+    refusal build_all(table_feed& feed, bool builds_links);
+    refusal run_stage(table_feed& feed, stage at);
 
     target_database& database_;
     table_set& tables_;
     const sink_options& options_;
     sdk::host host_;
+    parent_parts parents_;
 };
 
 }  // namespace weir::connectors::postgres

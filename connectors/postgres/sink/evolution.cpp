@@ -8,15 +8,20 @@ namespace weir::connectors::postgres {
 namespace {
 
 // Asks the side session, because a malformed name is an error before Postgres 16.
-database_result<bool> has_type(target_database& database, const std::string& type) {
-    if (type.empty()) return false;
+database_result<bool> has_object(target_database& database, const char* query,
+                                 const std::string& name) {
+    if (name.empty()) return false;
     const auto side = database.side_session();
     if (!side) return std::unexpected(side.error());
-    const auto found = (*side)->query_row("SELECT to_regtype($1) AS type", {type});
-    if (found) return found->at("type").has_value();
+    const auto found = (*side)->query_row(query, {name});
+    if (found) return found->at("id").has_value();
     if (found.error().retriable || found.error().sqlstate == "42501")
         return std::unexpected(found.error());
     return false;
+}
+
+database_result<bool> has_type(target_database& database, const std::string& type) {
+    return has_object(database, "SELECT to_regtype($1) AS id", type);
 }
 
 database_result<void> create_enum(target_database& database, const outline_column& column) {
@@ -147,6 +152,11 @@ database_result<evolution_plan> evolve(target_database& database, evolution_inpu
             host.warn("the target lacks the type " + column.type + ", so column " + column.name +
                       " of table " + input.name.text() + " is text");
         return type.value_or("");
+    };
+    input.has_collation = [&](const std::string& name) {
+        const auto exists = has_object(database, "SELECT to_regcollation($1) AS id", name);
+        if (!exists) done = std::unexpected(exists.error());
+        return exists == true;
     };
     auto plan = plan_evolution(input);
     for (const auto& each : input.now.columns) {

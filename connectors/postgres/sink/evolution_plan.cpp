@@ -69,7 +69,10 @@ class evolution_planner {
         return "column " + column.name + " of table " + in_.name.text();
     }
     std::string declaration(const outline_column& column) const {
-        return quote(column.name) + " " + in_.type_of(column);
+        const bool is_collated = in_.mode == evolution_mode::mirror && !column.collation.empty() &&
+                                 in_.has_collation(column.collation);
+        return quote(column.name) + " " + in_.type_of(column) +
+               (is_collated ? " COLLATE " + column.collation : "");
     }
     std::string key_constraint(bool has_primary_key) const {
         const bool is_primary =
@@ -108,7 +111,15 @@ class evolution_planner {
         const auto* named = other->find(column.name);
         // With the exact format, a column that is dropped and added again is a new column.
         if (is_exact_ && named != nullptr && named->is_absent) named = nullptr;
-        if (!is_exact_ || in_.before->id != in_.now.id || column.number == 0) return named;
+        if (!is_exact_ || in_.before->id != in_.now.id) return named;
+        if (column.number == 0) {
+            // Another column may have taken the name.
+            const auto& own = (other == in_.before ? in_.now : *in_.before).columns;
+            const bool is_taken =
+                named != nullptr && named->number != 0 &&
+                std::ranges::count(own, named->number, &outline_column::number) > 0;
+            return is_taken ? nullptr : named;
+        }
         const auto found =
             std::ranges::find(other->columns, column.number, &outline_column::number);
         if (found != other->columns.end()) return &*found;
@@ -425,7 +436,7 @@ class evolution_planner {
     // A default that is not volatile fills the old rows without a rewrite.
     void add_column(const outline_column& column) {
         const auto type = in_.type_of(column);
-        const auto plain = alter_ + "ADD COLUMN " + quote(column.name) + " " + type;
+        const auto plain = alter_ + "ADD COLUMN " + declaration(column);
         if (!column.missing) return add(plain);
         out_.steps.push_back({{plain + " DEFAULT current_setting('weir.missing')::" + type + "; " +
                                alter_ + "ALTER COLUMN " + quote(column.name) + " DROP DEFAULT"},

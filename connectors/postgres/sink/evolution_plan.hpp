@@ -58,6 +58,8 @@ struct evolution_input {
     // Is called with a step that the server has refused, and may attempt it again.
     std::function<database_result<void>(const database_error&, const evolution_attempt&)> force =
         {};
+    // Whether the target has the collation. A new column of a mirror then gets it.
+    std::function<bool(const std::string&)> has_collation = {};
 };
 
 evolution_plan plan_evolution(const evolution_input& input);

@@ -1,6 +1,7 @@
 #include "connectors/postgres/sink/outline.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 #include "base/text/ascii.hpp"
 #include "base/text/lists.hpp"
@@ -43,7 +44,12 @@ std::optional<std::vector<table_part>> parts_in(const base::json::value& array) 
         out.push_back({.id = static_cast<std::uint32_t>(each["oid"].integer().value_or(0)),
                        .kind = static_cast<part_kind>(kind - std::begin(part_kind_names)),
                        .name = std::string(each["name"].string()),
-                       .sql = std::string(each["sql"].string())});
+                       .sql = std::string(each["sql"].string()),
+                       .is_required = each["not_null"].is_true()});
+        if (const auto& origin = each["inherited"]; origin["name"].is_string())
+            out.back().origin = {
+                .table_id = static_cast<std::uint32_t>(origin["from"].integer().value_or(0)),
+                .name = std::string(origin["name"].string())};
     }
     return out;
 }
@@ -68,13 +74,15 @@ std::expected<table_outline, std::string> read_outline(const base::json::value& 
                               .type = std::string(each["type"].string()),
                               .number = each["attnum"].integer().value_or(0),
                               .base = std::string(each["base"].string()),
+                              .collation = std::string(each["collation"].string()),
                               .enum_name = std::string(each["enum"].string()),
                               .labels = strings_in(each["labels"]),
                               .is_required = each["not_null"].is_true(),
                               .is_hidden = each["hidden"].is_true()};
         if (each["missing"].is_string()) column.missing = each["missing"].string();
         const bool has_types = !column.type.empty() && is_type_name(column.type) &&
-                               is_type_name(column.base) && is_type_name(column.enum_name);
+                               is_type_name(column.base) && is_type_name(column.enum_name) &&
+                               is_type_name(column.collation);
         const bool has_name = is_legal_name(column.name) && out.find(column.name) == nullptr;
         const bool has_labels = std::ranges::all_of(column.labels, [](const std::string& label) {
             return label.empty() || is_legal_name(label);
@@ -95,6 +103,9 @@ std::expected<table_outline, std::string> read_outline(const base::json::value& 
     out.parts = parts_in(definition["parts"]);
     for (const auto& each : definition["omitted"].items())
         out.omitted.push_back(each.integer().value_or(0));
+    for (const auto& each : definition["detached"].items())
+        out.detached[each["oid"].integer().value_or(0)] =
+            static_cast<std::size_t>(each["parents"].integer().value_or(0));
     for (const auto& each : out.key) {
         if (out.find(each) == nullptr)
             return std::unexpected("the table's definition lacks its key column " + each);
@@ -136,6 +147,17 @@ std::string with_renamed_columns(const std::string& definition, const column_ren
         if (!each["name"].string().empty()) columns.push_back(std::move(each));
     }
     out.set("columns", std::move(columns));
+    return out.dump();
+}
+
+std::string with_fewer_parents(const std::string& definition, std::size_t count) {
+    using base::json::value;
+    auto out = value::parse(definition).value_or(value::object());
+    auto parents = value::array();
+    for (const auto& each : out["parents"].items() | std::views::take(count))
+        parents.push_back(each);
+    out.set("parents", std::move(parents));
+    if (count == 0) out.set("partition_of", value());
     return out.dump();
 }
 

@@ -18,8 +18,9 @@ namespace weir::connectors::postgres {
 struct outline_column {
     std::string name;
     std::string type;
-    std::int64_t number = 0;  // attnum in the source; 0: unknown
-    std::string base = {};    // of a domain
+    std::int64_t number = 0;     // attnum in the source; 0: unknown
+    std::string base = {};       // of a domain
+    std::string collation = {};  // as SQL; empty: the default
     std::string enum_name = {};
     std::vector<std::string> labels = {};
     std::optional<std::string> missing = {};  // the value in rows that are older than the column
@@ -64,6 +65,8 @@ struct table_outline {
     std::optional<std::vector<outline_parent>> parents = {};  // from the direct one up, if known
     std::optional<std::vector<table_part>> parts = {};
     std::vector<std::int64_t> omitted = {};  // attnums of columns that the source leaves out
+    // The OIDs of former siblings, each with the number of parents that it has kept.
+    std::map<std::int64_t, std::size_t> detached = {};
 
     const outline_column* find(std::string_view name) const;
     bool has_primary_key() const {
@@ -78,6 +81,8 @@ std::string outline_json(const table_outline& outline);
 // A new name for each column; an empty one removes the column.
 using column_renames = std::map<std::string, std::string>;
 std::string with_renamed_columns(const std::string& definition, const column_renames& names);
+// With only the nearest `count` parents.
+std::string with_fewer_parents(const std::string& definition, std::size_t count);
 
 std::string coarse_type(const connect::data::column_type& type, bool is_exact);
 

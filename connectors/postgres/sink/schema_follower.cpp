@@ -82,6 +82,7 @@ database_result<void> schema_follower::define(table_feed& feed, const weir_recor
         if (done) done = follow_rename(feed, *outline, origin);
         if (done && is_followed(feed))
             done = as_obstacle(tree_.leave_former(feed.table->name, {*feed.outline, *outline}));
+        if (done) done = detach_siblings(*outline);
         // The definition of a relative may have altered the table.
         if (done && feed.table->writer) done = tables_.reload(*feed.table);
         if (done && is_followed(feed)) done = drop_expressions(feed, *outline);
@@ -219,11 +220,38 @@ database_result<void> schema_follower::follow_relatives(
         }
         tables_.notes().note_change(*other->noted);
         note_numbers(*other);
-        other->stored.definition = with_renamed_columns(other->stored.definition, names);
-        auto outline = read_outline(*base::json::value::parse(other->stored.definition));
-        if (!outline) return obstacle(outline.error());
-        other->outline = std::move(*outline);
-        if (auto stored = database_.store_table(other->stored, "tables"); !stored) return stored;
+        auto done = redefine(*other, with_renamed_columns(other->stored.definition, names));
+        if (!done) return done;
+    }
+    return {};
+}
+
+database_result<void> schema_follower::redefine(table_feed& feed, std::string definition) {
+    feed.stored.definition = std::move(definition);
+    auto outline = read_outline(*base::json::value::parse(feed.stored.definition));
+    if (!outline) return obstacle(outline.error());
+    feed.outline = std::move(*outline);
+    return database_.store_table(feed.stored, "tables");
+}
+
+// A partition's columns are altered in its root, which must not reach the tables that have left it.
+database_result<void> schema_follower::detach_siblings(const table_outline& outline) {
+    if (outline.detached.empty() || !is_partition(outline)) return {};
+    const auto& root = outline.parents->back();
+    for (auto* each : tables_.all_feeds()) {
+        if (!each->outline || !is_partition(*each->outline)) continue;
+        const auto before = *each->outline;
+        const auto kept = outline.detached.find(before.id);
+        if (kept == outline.detached.end() ||
+            std::ranges::count(*before.parents, root.id, &outline_parent::id) == 0)
+            continue;
+        if (auto found = tables_.find_note(*each); !found) return found;
+        if (!is_followed(*each)) continue;
+        auto done = redefine(*each, with_fewer_parents(each->stored.definition, kept->second));
+        if (done)
+            done = as_obstacle(tree_.leave_former(each->table->name, {before, *each->outline}));
+        if (done) done = tables_.reload(*each->table);
+        if (!done) return done;
     }
     return {};
 }
@@ -418,12 +446,13 @@ database_result<void> schema_follower::settle_parts(const std::vector<table_feed
     }
     if (!loads.loading.empty()) return {};
     using enum constraint_keeper::stage;
-    for (const auto stage : {drop, build, key, link}) {
+    for (const auto stage : {drop, collate, build, key, build_parents, link, link_parents}) {
         // A new primary key may have cost other tables their foreign keys.
         for (auto* each : stage == link ? feeds : std::vector<table_feed*>()) {
             if (lacks_parts(*each) && std::ranges::count(due, each) == 0) due.push_back(each);
         }
         for (auto* each : options_.mirrors() ? due : std::vector<table_feed*>()) {
+            if (!constraint_keeper::has_work(*each, stage)) continue;
             each->table->is_outdated = true;
             auto done = tables_.refresh(*each->table);
             if (done && each->table->writer) done = note(each, constraints_.mirror(*each, stage));

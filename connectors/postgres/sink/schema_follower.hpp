@@ -26,6 +26,9 @@ class schema_follower {
                                         const std::string& origin);
     database_result<void> follow_relatives(const table_feed& feed,
                                            const std::vector<shared_column_change>& changes);
+    // Replaces the stored definition of a table that the definition of a relative has changed.
+    database_result<void> redefine(table_feed& feed, std::string definition);
+    database_result<void> detach_siblings(const table_outline& outline);
     void note_numbers(table_feed& feed);
     void check_lost_columns(table_feed& feed, const table_outline& outline);
     database_result<void> drop_expressions(table_feed& feed, const table_outline& outline);

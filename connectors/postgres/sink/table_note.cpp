@@ -20,6 +20,8 @@ void read_schema_notes(const base::json::value& from, table_note& into) {
     into.removed = from["removed"].string();
     for (const auto& each : from["lost_columns"].items())
         into.lost_columns.insert(static_cast<std::int16_t>(number(each)));
+    for (const auto& each : from["collated_columns"].items())
+        into.collated_columns.insert(static_cast<std::int16_t>(number(each)));
     for (const auto& each : from["absent_columns"].items())
         into.absent_columns.emplace(each.string());
     for (const auto& [name, each] : from["hidden_columns"].members())
@@ -48,6 +50,8 @@ void write_schema_notes(const table_note& note, base::json::value& into) {
     if (note.awaits_load) into.set("awaits_load", true);
     if (note.was_filled) into.set("filled", true);
     if (!note.lost_columns.empty()) into.set("lost_columns", value::array_of(note.lost_columns));
+    if (!note.collated_columns.empty())
+        into.set("collated_columns", value::array_of(note.collated_columns));
     if (!note.absent_columns.empty())
         into.set("absent_columns", value::array_of(note.absent_columns));
     if (!note.removed.empty()) into.set("removed", note.removed);

@@ -67,7 +67,8 @@ struct table_note {
     std::map<std::string, std::int64_t> target_numbers = {};
     // The attnums of the columns that it has lost through the definition of a relative.
     std::set<std::int16_t> lost_columns = {};
-    std::string removed = {};  // from the source: "dropped" or "renamed"
+    std::set<std::int16_t> collated_columns = {};  // attnums: a definition has named a collation
+    std::string removed = {};                      // from the source: "dropped" or "renamed"
     std::map<std::string, known_part> parts = {};
     // The constraints that the sink has dropped for a while, with the SQL that restores each, or
     // "ON " and the table to which the SQL of the source's definition is applied.

@@ -4,6 +4,7 @@
 
 #include "base/text/ascii.hpp"
 #include "base/text/lists.hpp"
+#include "connectors/postgres/sink/part_sql.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -29,8 +30,7 @@ std::string column_statements(const target_table& child, const target_table& par
                               const table_outline& outline) {
     std::string out;
     const auto add = [&](const target_table& table, const target_column& column) {
-        out += alter_table(table.name) + "ADD COLUMN " + column.quoted + " " +
-               column.declared_type + "; ";
+        out += alter_table(table.name) + "ADD COLUMN " + column.declaration() + "; ";
     };
     for (const auto& each : parent.columns) {
         const auto index = child.index_of(each.name);
@@ -57,13 +57,6 @@ bool are_different_keys(std::string one, std::string other) {
 }
 
 }  // namespace
-
-std::string without_public(std::string sql) {
-    constexpr std::string_view schema = "public.";
-    for (auto at = sql.find(schema); at != sql.npos; at = sql.find(schema, at))
-        sql.erase(at, schema.size());
-    return sql;
-}
 
 refusal try_change(target_database& database, const std::string& sql, const sdk::host& host) {
     // A table with pending checks cannot be altered.
@@ -243,9 +236,7 @@ refusal table_tree::create_parent(const target_table& child, const outline_paren
                                   const table_outline& outline) {
     const auto name = name_of(parent);
     if (auto why = options_.refusal_of(name); !why.empty()) return why;
-    const auto declare = [](const target_column& each) {
-        return each.quoted + " " + each.declared_type;
-    };
+    const auto declare = [](const target_column& each) { return each.declaration(); };
     const bool has_generated = std::ranges::any_of(child.columns, &target_column::is_generated);
     auto sql = "CREATE TABLE " + name.quoted() + " (" +
                (has_generated ? "LIKE " + child.name.quoted() + " INCLUDING GENERATED"

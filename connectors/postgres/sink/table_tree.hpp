@@ -10,9 +10,6 @@
 
 namespace weir::connectors::postgres {
 
-// For comparing SQL: the sink's session does not qualify the names in `public`.
-std::string without_public(std::string sql);
-
 // Runs DDL and logs it. Returns why the server has refused it, or an empty text.
 using refusal = database_result<std::string>;
 refusal try_change(target_database& database, const std::string& sql, const sdk::host& host);

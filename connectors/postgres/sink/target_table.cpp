@@ -35,6 +35,7 @@ SELECT a.attname, a.attnotnull, a.attgenerated <> '' AS is_generated, a.attident
   a.attnum, a.atthasdef OR a.attidentity <> '' OR a.atttypid <> t.oid AS has_default,
   format_type(a.atttypid, a.atttypmod) AS declared, format_type(t.oid, -1) AS bare,
   format_type(t.oid, b.modifier) AS base,
+  nullif(nullif(a.attcollation, 0), 100)::regcollation AS collation,
   e.oid IS NOT NULL AS is_array, coalesce(eb.typname, e.typname, t.typname) AS element,
   (SELECT 'OPERATOR(' || oprnamespace::regnamespace::text || '.=)' FROM pg_operator
    WHERE oprname = '=' AND oprleft = t.oid AND oprright = t.oid AND oprnamespace = t.typnamespace
@@ -126,7 +127,8 @@ target_column target_column_of(const named_row& row) {
             .can_move_sequence = row.text("can_move") != "f",
             .owner = row.string("owner"),
             .number = row.number<std::int64_t>("attnum"),
-            .base_type = row.string("base")};
+            .base_type = row.string("base"),
+            .collation = row.string("collation")};
 }
 
 std::string changed_key_advice(const target_table& table, const table_use& use,

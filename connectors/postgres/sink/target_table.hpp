@@ -45,6 +45,12 @@ struct target_column {
     std::string owner;        // quoted: the topmost table that has the column, if it is inherited
     std::int64_t number = 0;  // attnum
     std::string base_type = {};  // `declared_type`, or a domain's base type with its modifier
+    std::string collation = {};  // as SQL; empty: none, or the database's default
+
+    // For a column of a relative, which must have the same type and collation.
+    std::string declaration() const {
+        return quoted + " " + declared_type + (collation.empty() ? "" : " COLLATE " + collation);
+    }
 };
 
 struct unique_index {

@@ -38,7 +38,7 @@ LEFT JOIN pg_attrdef d ON adrelid = attrelid AND adnum = attnum, LATERAL (VALUES
   ('attributes', (SELECT string_agg(b.attname, ', ' ORDER BY b.attnum) FROM pg_attribute b
     WHERE b.attrelid = typrelid AND NOT b.attisdropped)),
   ('primary key', CASE WHEN EXISTS (SELECT FROM pg_constraint WHERE conrelid = a.attrelid
-    AND contype = 'p' AND a.attnum = ANY (conkey)) THEN 'a key column' ELSE 'no key column' END),
+    AND contype = 'p' AND a.attnum = ANY (conkey)) THEN 'yes' ELSE 'no' END),
   ('type', format_type(atttypid, atttypmod) || CASE WHEN attnotnull THEN ' NOT NULL' ELSE '' END)
 ) p(kind, sql)
 WHERE attrelid = to_regclass($1) AND attnum > 0 AND NOT attisdropped AND sql IS NOT NULL
@@ -162,7 +162,7 @@ class schema_comparison {
     // Another major version may print the same default in another way.
     bool changes_results(const named_row& source, const named_row& copy) const {
         // The sink takes the records' key for the primary key, also if the source has none.
-        if (source.text("kind") == "primary key") return source.text("sql") == "a key column";
+        if (source.text("kind") == "primary key") return source.text("sql") == "yes";
         if (source.text("kind") != "default") return source.text("kind") != "type";
         // The cutover sets the target's sequence from the source's, but only for one column.
         if (copy.text("sql") == "a sequence" && source.text("sql").starts_with("nextval("))
@@ -182,6 +182,10 @@ class schema_comparison {
             std::string text = "the target's " + table.text();
             text += " lacks the " + each.string("kind") + " of " + name + ": the source has ";
             text += each.string("sql") + ", and the target " + copy->second->string("sql");
+            if (each.text("kind") == "primary key")
+                text = "column " + name + " of " + table.text() +
+                       " is in the primary key only in the " +
+                       (each.text("sql") == "yes" ? "source" : "target");
             report_general(servers_.host, changes_results(each, *copy->second) ? "missing" : "note",
                            text);
         }

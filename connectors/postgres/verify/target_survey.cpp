@@ -5,6 +5,7 @@
 #include <set>
 
 #include "base/text/glob.hpp"
+#include "connectors/postgres/source/events/record_names.hpp"
 #include "connectors/postgres/verify/table_comparison.hpp"
 
 namespace weir::connectors::postgres::verify {
@@ -118,6 +119,46 @@ class parent_comparison {
     std::set<std::string> seen_;  // the leaves that were reported
 };
 
+// A partitioned table without partitions has no topic, so no event reports that it was dropped.
+database_result<void> find_stray_parents(const compared_servers& servers,
+                                         const std::vector<sourced_tables>& sources,
+                                         std::vector<std::string>& into) {
+    if (!servers.sink.names_parents()) return {};
+    const auto found = servers.copy.query(
+        "SELECT nspname, relname FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE "
+        "relkind = 'p' AND NOT EXISTS (SELECT FROM pg_partition_tree(c.oid) t JOIN pg_class p ON "
+        "p.oid = relid WHERE p.relkind <> 'p')");
+    if (!found) return std::unexpected(found.error());
+    for (const auto& row : *found) {
+        const target_name name = {row.string("nspname"), row.string("relname")};
+        if (servers.sink.target_of({"", name.schema, name.table}) != name) continue;
+        bool is_copy = false;
+        bool is_in_source = false;
+        for (const auto& source : sources) {
+            const auto topic =
+                topic_of({.schema = name.schema, .table = name.table}, source.settings.events);
+            const auto matches = [&](const auto& input) {
+                return base::glob_matches(input, topic);
+            };
+            is_copy |= source.settings.tables.captures(name.schema, name.table) &&
+                       std::ranges::any_of(servers.sink.inputs, matches);
+            const auto same = source.session->query(
+                "SELECT FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE "
+                "nspname = $1 AND relname = $2",
+                {name.schema, name.table});
+            if (!same) return std::unexpected(same.error());
+            is_in_source |= !same->empty();
+        }
+        if (is_copy && !is_in_source)
+            into.push_back(
+                line_about(name, "extra",
+                           "only the target has this partitioned table; if nothing needs "
+                           "it, run: DROP TABLE " +
+                               name.quoted() + ";"));
+    }
+    return {};
+}
+
 }  // namespace
 
 target_name copy_name_of(const sourced_table& table, const sink_options& sink) {
@@ -219,6 +260,8 @@ database_result<std::vector<std::string>> find_strays(const compared_servers& se
         out.push_back(
             general_line("incomplete", "topic " + topic + " has no table that can be compared"));
     }
+    if (auto done = find_stray_parents(servers, sources, out); !done)
+        return std::unexpected(done.error());
     return out;
 }
 

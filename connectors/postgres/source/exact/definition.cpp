@@ -66,6 +66,15 @@ void describe_default(const definition_input& input, bool is_hidden, defined_col
     }
 }
 
+// The catalog may be ahead, and the type that it has may be the only one with a collation.
+std::string collation_of(const table_facts& facts, const column& field, std::int16_t number) {
+    const auto now = std::ranges::find(facts.of.columns, number, &column::number);
+    if (now == facts.of.columns.end() || now->type != field.type) return {};
+    const auto found =
+        std::ranges::find(facts.versions, number, &table_facts::column_version::number);
+    return found == facts.versions.end() ? "" : found->collation;
+}
+
 catalogue_columns columns_in_catalogue(const definition_input& input) {
     catalogue_columns out;
     if (input.catalogue == nullptr) return out;
@@ -233,13 +242,18 @@ base::json::value parents_json(const std::vector<table_facts::ancestor>& parents
 }
 
 base::json::value parts_json(const std::vector<table_part>& parts) {
-    auto out = base::json::value::array();
+    using base::json::value;
+    auto out = value::array();
     for (const auto& each : parts) {
-        out.push_back(
-            base::json::value::object({{"oid", each.id},
-                                       {"kind", part_kind_names[std::to_underlying(each.kind)]},
-                                       {"name", each.name},
-                                       {"sql", each.sql}}));
+        auto made = value::object({{"oid", each.id},
+                                   {"kind", part_kind_names[std::to_underlying(each.kind)]},
+                                   {"name", each.name},
+                                   {"sql", each.sql}});
+        if (each.is_required) made.set("not_null", true);
+        if (const auto& origin = each.origin)
+            made.set("inherited",
+                     value::object({{"from", origin->table_id}, {"name", origin->name}}));
+        out.push_back(std::move(made));
     }
     return out;
 }
@@ -261,6 +275,8 @@ table_definition make_definition(const definition_input& input) {
         const bool is_hidden = plan->change != nullptr && can_truncate(plan->with);
         auto& made = out.columns.emplace_back(name, number);
         if (!is_hidden) describe_type(*field, input, made);
+        if (!is_hidden && input.catalogue != nullptr)
+            made.collation = collation_of(*input.catalogue, *field, number);
         made.not_null = field->in_key;
         made.is_hidden = is_hidden;
         describe_default(input, is_hidden, made);
@@ -285,6 +301,7 @@ std::string definition_json(const table_definition& definition, name_adjustment 
         made.set("attnum", each.number);
         made.set("type", each.type);
         if (!each.base.empty()) made.set("base", each.base);
+        if (!each.collation.empty()) made.set("collation", each.collation);
         if (each.enum_id != 0) {
             made.set("enum", each.enum_name);
             made.set("labels", value::array_of(each.labels));
@@ -308,6 +325,10 @@ std::string definition_json(const table_definition& definition, name_adjustment 
     if (!definition.omitted.empty()) out.set("omitted", value::array_of(definition.omitted));
     out.set("parents", definition.parents ? parents_json(*definition.parents) : value());
     if (definition.parts) out.set("parts", parts_json(*definition.parts));
+    auto detached = value::array();
+    for (const auto& each : definition.detached)
+        detached.push_back(value::object({{"oid", each.id}, {"parents", each.parents_kept}}));
+    if (!definition.detached.empty()) out.set("detached", std::move(detached));
     return base::to_valid_utf8(out.dump());
 }
 

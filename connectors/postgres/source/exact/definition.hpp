@@ -17,6 +17,7 @@ struct defined_column {
     std::int16_t number = 0;
     std::string type = "text";
     std::string base = {};  // of a domain
+    std::string collation = {};
     oid enum_id = 0;
     std::string enum_name = {};
     std::vector<std::string> labels = {};
@@ -40,6 +41,8 @@ struct table_definition {
     std::optional<std::vector<table_facts::ancestor>> parents = {};
     std::optional<std::vector<table_part>> parts = {};  // nothing if they are not known
     std::vector<std::int16_t> omitted = {};             // the table's columns that no event has
+    // Its former siblings, to which a change of its columns does not apply.
+    std::vector<detached_table> detached = {};
 };
 
 struct definition_input {

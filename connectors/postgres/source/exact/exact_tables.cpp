@@ -218,9 +218,50 @@ void exact_events::repair(const relation& table, const table_definition& next,
     owe(table, reason);
 }
 
+// Their own definitions follow only with their next row, or the next survey.
+std::vector<detached_table> exact_events::find_detached(const table_definition& partition) {
+    if (!partition.parents || partition.parents->empty() || failure_) return {};
+    const auto& root = partition.parents->back();
+    if (root.partitioning.empty()) return {};
+    std::map<oid, std::string> siblings;
+    for (const auto& [name, state] : tables_) {
+        const auto& layout = state.layout;
+        if (layout.id != partition.id && !layout.schema.empty() &&
+            std::ranges::count(layout.parents, root.id) > 0)
+            siblings[layout.id] = name;
+    }
+    if (siblings.empty()) return {};
+    const auto ids =
+        base::join(siblings, ",", [](const auto& each) { return std::to_string(each.first); });
+    const auto found = with_.opened.catalogue->query(
+        "SELECT oid, ARRAY(SELECT relid::oid FROM pg_partition_ancestors(oid) WHERE relid <> oid) "
+        "AS parents FROM pg_class WHERE oid = ANY ($1::oid[]) AND $2::oid NOT IN (SELECT relid "
+        "FROM "
+        "pg_partition_ancestors(oid))",
+        {"{" + ids + "}", std::to_string(root.id)});
+    if (!found) failure_ = found.error();
+    std::vector<detached_table> out;
+    for (const auto& row : found.value_or(std::vector<named_row>())) {
+        const auto& name = siblings[row.number<oid>("oid")];
+        auto& layout = tables_[name].layout;
+        const auto now = row.array("parents");
+        const auto is_same = [](oid id, const std::string& text) {
+            return std::to_string(id) == text;
+        };
+        layout.parents.erase(std::ranges::mismatch(layout.parents, now, is_same).in1,
+                             layout.parents.end());
+        // It needs a definition even if it is attached again before then.
+        layout.checksum.clear();
+        changed_.insert(name);
+        out.push_back({layout.id, layout.parents.size()});
+    }
+    return out;
+}
+
 void exact_events::adopt(const relation& table, table_definition next, const change_place& place) {
     auto& state = state_of(table);
     if (changes_layout(state.layout, next)) {
+        if (place.snapshot != snapshot_marker::yes) next.detached = find_detached(next);
         ++state.epoch;
         if (&state == passing_) pass_.abandon();
     }
@@ -243,6 +284,7 @@ void exact_events::adopt(const relation& table, table_definition next, const cha
     }
     state.definition = std::move(next);
     write_definition(table, place, false);
+    state.definition.detached.clear();
 }
 
 void exact_events::write_definition(const relation& table, const change_place& place,

@@ -1,0 +1,23 @@
+// part_sql: compares a table's parts, and gives the SQL that adds, renames and drops one. Pure.
+#pragma once
+
+#include "connectors/postgres/model/table_part.hpp"
+#include "connectors/postgres/sink/options.hpp"
+
+namespace weir::connectors::postgres {
+
+// For comparing SQL: the sink's session does not qualify the names in `public`.
+std::string without_public(std::string sql);
+
+const table_part* part_named(const std::vector<table_part>& parts, const std::string& label);
+bool has_index(const table_part& part);
+bool have_same_sql(const table_part& one, const table_part& other);
+
+// `table` is quoted.
+std::string add_statement(const table_part& part, const std::string& table);
+std::string rename_statement(const table_part& part, const target_name& table,
+                             const std::string& new_name);
+// Not for a generated column.
+std::string drop_statement(const table_part& part, const target_name& table);
+
+}  // namespace weir::connectors::postgres
