@@ -120,7 +120,8 @@ def an_ordinary_column_replaces_a_generated_one(sync):
         b int generated always as (id * 3) stored); insert into t values (1), (2)""")
     sync.start(MIRROR).equal("t")
     sync.apply("t", "alter table t drop a, add a int", "alter table t alter b drop expression",
-               "insert into t values (3, 4, 5)")
+               "insert into t values (3, 4, 5)", "alter table t add c int generated always as (id) stored")
+    sync.apply("t", "alter table t drop c, add c text default '007'; insert into t values (4)")
 
 
 @full_scenario

@@ -5,6 +5,7 @@
 #include "connect/data/reload_headers.hpp"
 #include "connectors/postgres/model/origin_header.hpp"
 #include "connectors/postgres/sink/hidden_columns.hpp"
+#include "connectors/postgres/sink/part_sql.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -150,8 +151,11 @@ database_result<void> schema_follower::drop_expressions(table_feed& feed,
         const auto index = table.index_of(options_.stored_name(column.name));
         if (!index || !table.columns[*index].is_generated) continue;
         const auto& stored = table.columns[*index];
-        const auto sql = "ALTER TABLE " + table.owner_of(stored) + " ALTER COLUMN " +
-                         stored.quoted + " DROP EXPRESSION";
+        const bool has_type =
+            without_public(stored.base_type) == without_public(column.base_type());
+        const auto sql = "ALTER TABLE " + table.owner_of(stored) +
+                         (has_type ? " ALTER COLUMN " + stored.quoted + " DROP EXPRESSION"
+                                   : " DROP COLUMN " + stored.quoted);
         auto done = as_obstacle(try_change(database_, sql, host_));
         if (done) done = tables_.reload(*feed.table);
         if (!done) return done;

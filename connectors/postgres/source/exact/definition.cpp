@@ -52,7 +52,7 @@ void describe_type(const column& field, const definition_input& input, defined_c
     out.labels = inner.labels;
 }
 
-void describe_default(const definition_input& input, bool is_hidden, defined_column& out) {
+void describe_default(const definition_input& input, const column& streamed, defined_column& out) {
     if (input.catalogue == nullptr) return;
     const auto& table = input.catalogue->of;
     const auto field = std::ranges::find(table.columns, out.number, &column::number);
@@ -60,9 +60,14 @@ void describe_default(const definition_input& input, bool is_hidden, defined_col
     out.has_default = field->initial.has_value();
     out.not_null |= field->not_null;
     // A rule may match only the name that the column has by now.
-    if (is_hidden || input.options.columns.change_of(table, *field) != nullptr) return;
+    if (out.is_hidden || input.options.columns.change_of(table, *field) != nullptr) return;
     for (const auto& each : input.catalogue->versions) {
-        if (each.number == out.number && each.fills_old_rows) out.missing = each.missing;
+        if (each.number != out.number || !each.fills_old_rows) continue;
+        // The value may not fit the streamed type, so a back-fill must bring it.
+        if (field->type == streamed.type)
+            out.missing = each.missing;
+        else
+            out.has_default = true;
     }
 }
 
@@ -279,7 +284,7 @@ table_definition make_definition(const definition_input& input) {
             made.collation = collation_of(*input.catalogue, *field, number);
         made.not_null = field->in_key;
         made.is_hidden = is_hidden;
-        describe_default(input, is_hidden, made);
+        describe_default(input, *field, made);
         out.last_number = std::max(out.last_number, number);
     }
     describe_surroundings(input, out);
