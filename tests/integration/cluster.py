@@ -1,7 +1,10 @@
 """Several nodes as one cluster for tests, configured as a compose file does it: by environment
 variables."""
+import collections
 import contextlib
+import logging
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -157,15 +160,44 @@ class Cluster:
         return done.stdout
 
 
+class EpochBumps(logging.Handler):
+    """Collects from librdkafka's `eos` debug log where each partition starts a new producer epoch.
+
+    After a leader change, librdkafka can send a batch before the retry of the previous one. It
+    reacts to OUT_OF_ORDER_SEQUENCE_NUMBER by bumping its epoch and resending the unacknowledged
+    records of all partitions (its issue 4953). No broker can recognise those as duplicates.
+    A bump for any other reason is not collected, because a broker's fault may have caused it."""
+
+    LINE = re.compile(r"\[(\d+)\] changed PID\{Id:.* with base MsgId (\d+)")
+
+    def __init__(self, partitions):
+        super().__init__()
+        self.partitions = partitions
+        self.first_records = []  # the number of the first record of each partition and new epoch
+        self.has_skipped = False  # the reason for the last bump
+        self.logger = logging.Logger("producer")
+        self.logger.addHandler(self)
+
+    def emit(self, record):
+        text = record.getMessage()
+        if "epoch bump for" in text:
+            self.has_skipped = text.endswith("skipped sequence numbers")
+        elif self.has_skipped and (found := self.LINE.search(text)):
+            partition, message_id = map(int, found.groups())
+            self.first_records.append((message_id - 1) * self.partitions + partition)
+
+
 class Load:
     """An idempotent producer with acks=all that numbers its records, on a thread of its own."""
 
     def __init__(self, address, topic, partitions, size=100, security=None, **options):
         self.security = security or {}
         self.address, self.topic, self.partitions, self.size = address, topic, partitions, size
+        self.bumps = EpochBumps(partitions)
         self.producer = confluent_kafka.Producer({
             "bootstrap.servers": address, "enable.idempotence": True, "linger.ms": 1,
             "message.timeout.ms": 200_000, **QUICK_CLIENT, **self.security,
+            "debug": "eos", "log_level": 7, "logger": self.bumps.logger,
             **{key.replace("_", "."): value for key, value in options.items()}})
         self.sent = 0
         self.acknowledged = {}
@@ -206,7 +238,8 @@ class Load:
         wait_for(lambda: time.monotonic() > end, seconds + 10, "time passes")
 
     def finish(self):
-        """Reads everything back: each record once, in order, where it was acknowledged."""
+        """Reads everything back: each record once, in order, where it was acknowledged. The only
+        duplicates allowed are those that the producer resent in a new epoch."""
         self.stopping.set()
         self.thread.join()
         assert self.producer.flush(120) == 0 and not self.failures, self.failures[:1]
@@ -215,15 +248,23 @@ class Load:
 
     def verify(self, address):
         following = list(range(self.partitions))
+        resent_from = list(self.bumps.first_records)
+        places = collections.defaultdict(list)
         for message in read_to_end(address, self.topic, self.partitions, **self.security):
             number, partition = int(message.value()), message.partition()
+            if number < following[partition] and number in resent_from:
+                print(f"the producer bumped its epoch and resent from record {number}")
+                resent_from.remove(number)
+                following[partition] = number
             assert number == following[partition], f"{number} instead of {following[partition]}"
-            # librdkafka has no offset for a batch that a later one has acknowledged implicitly.
-            acknowledged, place = self.acknowledged[number], (partition, message.offset())
-            assert acknowledged in (place, (partition, None)), (
-                f"record {number} is at {place}, but was acknowledged at {acknowledged}")
+            places[number].append((partition, message.offset()))
             following[partition] += self.partitions
         assert min(following) >= self.sent, f"record {min(following)} is lost"
+        for number, stored in places.items():
+            # librdkafka has no offset for a batch that a later one has acknowledged implicitly.
+            acknowledged = self.acknowledged[number]
+            assert acknowledged in (*stored, (number % self.partitions, None)), (
+                f"record {number} is at {stored}, but was acknowledged at {acknowledged}")
 
 
 def await_lead(node, topic):
