@@ -327,6 +327,14 @@ def a_detached_partition_keeps_its_columns(sync):
 
 
 @full_scenario
+def a_partition_first_meets_a_column_with_its_second_type(sync):
+    sync.source(EVENTS + ROWS)
+    sync.start(MIRROR).streaming()
+    follow(sync, """alter table events add n int; insert into events values (50, 1, '', 1);
+        alter table events alter n type text; insert into events values (51, 11, '', 'text')""")
+
+
+@full_scenario
 def a_parent_that_only_the_target_has_is_reported(sync):
     sync.source(EVENTS + ROWS)
     sync.start(MIRROR).streaming()

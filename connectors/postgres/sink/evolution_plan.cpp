@@ -473,11 +473,17 @@ class evolution_planner {
     // A new column whose name the target has already, perhaps with the values of a dropped one.
     void reset_column(const outline_column& column) {
         const auto& existing = *stored(column.name);
+        auto type = existing.cast_type;
+        // A relative may have added it with a type that the source has changed since.
+        if (in_.mode == evolution_mode::mirror && is_shared(column.name) &&
+            existing.declared_type != in_.type_of(column)) {
+            retype({.name = column.name, .type = existing.declared_type}, column);
+            type = in_.type_of(column);
+        }
         if (existing.is_generated || existing.is_always_identity ||
             (existing.is_required && !column.missing))
             return;
-        const auto value =
-            column.missing ? "current_setting('weir.missing')::" + existing.cast_type : "NULL";
+        const auto value = column.missing ? "current_setting('weir.missing')::" + type : "NULL";
         out_.steps.push_back(
             {{"UPDATE " + in_.table->reference + " SET " + quote(column.name) + " = " + value +
               " WHERE " + quote(column.name) + "::text IS DISTINCT FROM " + value + "::text"},
