@@ -345,6 +345,24 @@ def a_new_partition_violates_a_dropped_part_of_its_parent(sync):
     sync.expect_same(PARTS)
 
 
+@full_scenario
+def a_part_of_a_parent_goes_with_its_last_partitions(sync):
+    sync.source(EVENTS + ROWS + "create unique index once on events (v, day)")
+    sync.start(MIRROR).expect_same(PARTS)
+    follow(sync, f"""alter table events detach partition events_1; drop table events_2;
+        drop index once; create table events_3 partition of events {THIRD}""",
+           "insert into events values (1, 20, 'same'), (2, 20, 'same')")
+    sync.expect_same(PARTS)
+
+
+@full_scenario
+def a_check_is_validated_in_one_partition(sync):
+    sync.source(EVENTS + ROWS + "alter table events add constraint small check (id < 15) not valid")
+    sync.start(MIRROR).expect_same(PARTS)
+    sync.source("alter table events_1 validate constraint small")
+    sync.expect_same(PARTS)
+
+
 COLLATIONS = """select attrelid::regclass::text, attname, attcollation::regcollation::text,
     attnotnull from pg_attribute where attname in ('name', 'big', 'v') and attrelid >= 16384
     and attrelid::regclass::text !~ '^weir' order by 1, 2"""

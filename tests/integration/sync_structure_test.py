@@ -335,6 +335,21 @@ def a_partition_first_meets_a_column_with_its_second_type(sync):
 
 
 @full_scenario
+def uncertain_columns_of_one_partition_repair_all(sync):
+    sync.source(EVENTS + "alter table events add w text;"
+                "insert into events values (1, 1, 'v', 'w'), (2, 11, 'v', 'w')")
+    sync.start(MIRROR).streaming()
+    sync.weir.kill()
+    for each in ("alter table events drop v; alter table events rename w to v",
+                 "alter table events add n int default 2; update events set n = 3 where id = 2",
+                 "alter table events rename v to x"):
+        sync.source(each)
+    sync.weir.start()
+    sync.equal("events")
+    sync.until(lambda: not sync.weir.trace("copy"), "no problem remains")
+
+
+@full_scenario
 def a_parent_that_only_the_target_has_is_reported(sync):
     sync.source(EVENTS + ROWS)
     sync.start(MIRROR).streaming()

@@ -104,6 +104,14 @@ void constraint_keeper::note_suspended(table_feed& feed, const std::string& name
     tables_.notes().note_change(*feed.noted);
 }
 
+// A partition's own NOT NULL must not take those of its siblings with it.
+refusal constraint_keeper::allow_null(const target_table& table, const target_column& column) {
+    const auto change = " ALTER COLUMN " + column.quoted + " DROP NOT NULL";
+    auto refused = try_change(database_, "ALTER TABLE " + table.reference + change, host_);
+    if (!refused || refused->empty() || column.owner.empty()) return refused;
+    return try_change(database_, "ALTER TABLE " + column.owner + change, host_);
+}
+
 database_result<bool> constraint_keeper::suspend_not_null(table_feed& feed, bool may_be_newer) {
     const auto& table = feed.table->writer->table();
     const auto outline = as_configured(*feed.outline, options_, feed.stored.topic);
@@ -116,7 +124,7 @@ database_result<bool> constraint_keeper::suspend_not_null(table_feed& feed, bool
         const auto alter = "ALTER TABLE " + table.owner_of(each) + " ALTER COLUMN " + each.quoted;
         if (each.is_generated && options_.mirrors() && feed.noted->note.parts.contains(each.name)) {
             // The next commit sets it again if the source still has it.
-            const auto refused = try_change(database_, alter + " DROP NOT NULL", host_);
+            const auto refused = allow_null(table, each);
             if (!refused) return std::unexpected(refused.error());
             feed.has_parts = false;
             has_way |= refused->empty();
@@ -382,6 +390,11 @@ refusal constraint_keeper::drop_or_rename(table_feed& feed, const table_part& ow
     const auto& table = feed.table->writer->table();
     const auto& parts = *feed.outline->parts;
     const auto renamed = std::ranges::find(parts, source_id, &table_part::id);
+    if (renamed != parts.end() && renamed->name == own.name && is_validated(own, *renamed))
+        return try_change(database_,
+                          "ALTER TABLE " + table.name.quoted() + " VALIDATE CONSTRAINT " +
+                              connection::identifier(own.name),
+                          host_);
     if (renamed != parts.end() && renamed->name != own.name) {
         auto refused =
             try_change(database_, rename_statement(own, table.name, renamed->name), host_);
@@ -427,18 +440,31 @@ refusal constraint_keeper::collate(table_feed& feed) {
         const auto sql = "ALTER TABLE " + table.owner_of(column) + " ALTER COLUMN " +
                          column.quoted + " TYPE " + column.declared_type +
                          (each.collation.empty() ? "" : " COLLATE " + each.collation);
-        auto refused = try_change(database_, sql, host_);
-        if (refused == "") continue;
-        if (!refused || !refused->contains("generated column")) return refused;
-        const auto attempt = [&]() -> database_result<void> {
-            refused = try_change(database_, sql, host_);
-            if (refused == "") return {};
-            return refused ? obstacle(*refused) : std::unexpected(refused.error());
-        };
-        const auto forced = force(feed, obstacle(*refused).error(), attempt);
-        if (!forced) return refused == "" ? std::unexpected(forced.error()) : refused;
+        auto refused = change_without_generated(feed, sql);
+        if (refused && refused->contains("partition key"))
+            *refused += " drop the partitioned table, and reset the sink";
+        if (refused != "") return refused;
     }
     return "";
+}
+
+// Also drops the source's generated columns that the server names as being in the way, or changes
+// nothing. The next stage builds them again.
+refusal constraint_keeper::change_without_generated(const table_feed& feed, std::string sql) {
+    const auto& table = feed.table->writer->table();
+    for (auto columns = table.columns;;) {
+        auto refused = try_change(database_, sql, host_);
+        if (!refused || refused->empty()) return refused;
+        const auto reason = refused->substr(0, refused->find("; the sink tried"));
+        const auto named = std::ranges::find_if(columns, [&](const target_column& each) {
+            return each.is_generated && feed.noted->note.parts.contains(each.name) &&
+                   reason.contains('"' + each.name + '"');
+        });
+        if (named == columns.end()) return refused;
+        sql.insert(
+            0, "ALTER TABLE " + table.owner_of(*named) + " DROP COLUMN " + named->quoted + "; ");
+        columns.erase(named);
+    }
 }
 
 // A unique constraint that the source has dropped may have stood in for the key.
@@ -492,11 +518,11 @@ refusal constraint_keeper::require_generated(const table_feed& feed) {
         const auto* part =
             column.is_generated ? part_named(*feed.outline->parts, column.name) : nullptr;
         if (part == nullptr || column.is_required == part->is_required) continue;
-        const auto sql = "ALTER TABLE " +
-                         (part->is_required ? table.reference : table.owner_of(column)) +
-                         " ALTER COLUMN " + column.quoted +
-                         (part->is_required ? " SET NOT NULL" : " DROP NOT NULL");
-        if (auto refused = try_change(database_, sql, host_); refused != "") return refused;
+        const auto set =
+            "ALTER TABLE " + table.reference + " ALTER COLUMN " + column.quoted + " SET NOT NULL";
+        auto refused =
+            part->is_required ? try_change(database_, set, host_) : allow_null(table, column);
+        if (refused != "") return refused;
     }
     return "";
 }

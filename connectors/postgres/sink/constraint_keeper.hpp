@@ -43,6 +43,7 @@ class constraint_keeper {
     };
     static bool has_work(const table_feed& feed, stage at);
     refusal mirror(table_feed& feed, stage at);
+    parent_parts& parents() { return parents_; }
     // Without `mirror`: reports a generated column that the target computes differently.
     refusal check_generated(table_feed& feed);
 
@@ -81,6 +82,8 @@ class constraint_keeper {
     refusal drop_or_rename(table_feed& feed, const table_part& own, std::uint32_t source_id);
     refusal drop_outdated(table_feed& feed);
     refusal collate(table_feed& feed);
+    refusal change_without_generated(const table_feed& feed, std::string sql);
+    refusal allow_null(const target_table& table, const target_column& column);
     refusal require_generated(const table_feed& feed);
     // Adds a missing key, and NOT NULL.
     refusal complete_columns(table_feed& feed);

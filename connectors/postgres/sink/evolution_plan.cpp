@@ -68,9 +68,16 @@ class evolution_planner {
     std::string described(const outline_column& column) const {
         return "column " + column.name + " of table " + in_.name.text();
     }
+    // Its collation decides the bounds, and cannot be set later.
+    bool is_in_partition_key(const outline_column& column) const {
+        return in_.now.parents && std::ranges::any_of(*in_.now.parents, [&](const auto& each) {
+                   return each.partitioning.contains(column.name);
+               });
+    }
     std::string declaration(const outline_column& column) const {
-        const bool is_collated = in_.mode == evolution_mode::mirror && !column.collation.empty() &&
-                                 in_.has_collation(column.collation);
+        const bool is_collated =
+            in_.mode == evolution_mode::mirror && !column.collation.empty() &&
+            (is_in_partition_key(column) || in_.has_collation(column.collation));
         return quote(column.name) + " " + in_.type_of(column) +
                (is_collated ? " COLLATE " + column.collation : "");
     }

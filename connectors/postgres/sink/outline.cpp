@@ -18,6 +18,17 @@ std::vector<std::string> strings_in(const base::json::value& array) {
     return out;
 }
 
+bool is_qualified_name(std::string_view text) {
+    bool is_quoted = false;
+    for (const char each : text) {
+        if (each == '"') is_quoted = !is_quoted;
+        const bool is_plain =
+            base::is_alphanumeric(each) || std::string_view("_.\"").contains(each);
+        if (each == '\0' || (!is_quoted && !is_plain)) return false;
+    }
+    return !is_quoted;
+}
+
 std::optional<std::vector<outline_parent>> parents_in(const base::json::value& array) {
     if (!array.is_array()) return std::nullopt;
     std::vector<outline_parent> out;
@@ -82,7 +93,7 @@ std::expected<table_outline, std::string> read_outline(const base::json::value& 
         if (each["missing"].is_string()) column.missing = each["missing"].string();
         const bool has_types = !column.type.empty() && is_type_name(column.type) &&
                                is_type_name(column.base) && is_type_name(column.enum_name) &&
-                               is_type_name(column.collation);
+                               is_qualified_name(column.collation);
         const bool has_name = is_legal_name(column.name) && out.find(column.name) == nullptr;
         const bool has_labels = std::ranges::all_of(column.labels, [](const std::string& label) {
             return label.empty() || is_legal_name(label);
@@ -98,6 +109,7 @@ std::expected<table_outline, std::string> read_outline(const base::json::value& 
         return std::unexpected("the table's definition has an invalid partition bound");
     if (definition["primary_key"].is_array())
         out.primary_key = strings_in(definition["primary_key"]);
+    out.repairs_siblings = definition["repairs_siblings"].is_true();
     out.is_ordered = definition.find("parents") != nullptr;
     out.parents = parents_in(definition["parents"]);
     out.parts = parts_in(definition["parts"]);

@@ -67,6 +67,7 @@ struct table_outline {
     std::vector<std::int64_t> omitted = {};  // attnums of columns that the source leaves out
     // The OIDs of former siblings, each with the number of parents that it has kept.
     std::map<std::int64_t, std::size_t> detached = {};
+    bool repairs_siblings = false;  // a back-fill of all partitions follows
 
     const outline_column* find(std::string_view name) const;
     bool has_primary_key() const {

@@ -1,6 +1,7 @@
 #include "connectors/postgres/sink/parent_parts.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 #include "connectors/postgres/database/table_parts.hpp"
 #include "connectors/postgres/sink/part_sql.hpp"
@@ -14,23 +15,81 @@ const outline_parent* partitioned_parent(const table_outline& outline, std::uint
     return found == outline.parents->end() || found->partitioning.empty() ? nullptr : &*found;
 }
 
-bool inherits(const table_outline& outline, part_kind kind, const part_origin& origin) {
-    return outline.parts && std::ranges::any_of(*outline.parts, [&](const table_part& each) {
-               return each.kind == kind && each.origin == origin;
-           });
+// The outline's part that has the same origin; null if there is none.
+const table_part* counterpart(const table_outline& outline, const table_part& part) {
+    if (!outline.parts) return nullptr;
+    const auto found = std::ranges::find_if(*outline.parts, [&](const table_part& each) {
+        return each.kind == part.kind && each.origin == part.origin;
+    });
+    return found == outline.parts->end() ? nullptr : &*found;
 }
 
 }  // namespace
 
-// The definition of one partition may be ahead of the rows of another.
-bool parent_parts::do_all_partitions_have(const table_part& part) const {
-    return std::ranges::all_of(tables_.all_feeds(), [&](const table_feed* each) {
-        if (!each->outline || !partitioned_parent(*each->outline, part.origin->table_id))
-            return true;
-        const bool is_current =
-            each->noted != nullptr && !each->noted->has_left && each->noted->note.removed.empty();
-        return !is_current || inherits(*each->outline, part.kind, *part.origin);
-    });
+std::vector<const table_outline*> parent_parts::partitions_of(std::uint32_t parent) const {
+    std::vector<const table_outline*> out;
+    for (const auto* each : tables_.all_feeds()) {
+        if (!each->outline || partitioned_parent(*each->outline, parent) == nullptr) continue;
+        if (each->noted == nullptr || (!each->noted->has_left && each->noted->note.removed.empty()))
+            out.push_back(&*each->outline);
+    }
+    return out;
+}
+
+// Nothing unless all partitions have it, since one definition may be ahead of another's rows.
+std::optional<table_part> parent_parts::common_part(const table_part& part) const {
+    auto out = part;
+    out.name = part.origin->name;
+    for (const auto* each : partitions_of(part.origin->table_id)) {
+        const auto* same = counterpart(*each, part);
+        if (same == nullptr) return std::nullopt;
+        if (is_validated(*same, out)) out.sql = same->sql;
+    }
+    return out;
+}
+
+// Only the definitions of its partitions would show that the source drops such a part.
+database_result<void> parent_parts::release(const table_outline& former) {
+    if (!options_.mirrors() || !options_.names_parents() || !former.parts) return {};
+    // Foreign keys come last among the parts, and must go before the indexes that they need.
+    for (auto part : std::views::reverse(*former.parts)) {
+        const auto* parent =
+            part.origin ? partitioned_parent(former, part.origin->table_id) : nullptr;
+        if (parent == nullptr) continue;
+        const auto has_part = [&](const auto* each) {
+            return !each->parts || counterpart(*each, part);
+        };
+        if (std::ranges::any_of(partitions_of(part.origin->table_id), has_part)) continue;
+        part.name = part.origin->name;
+        if (auto done = drop(part, *parent); !done) return done;
+    }
+    return {};
+}
+
+// Does nothing if another table has taken the name of the parent or of the part.
+database_result<void> parent_parts::drop(const table_part& part, const outline_parent& parent) {
+    const auto is_successor = [&](const outline_parent& each) {
+        return each.name == parent.name && each.id != parent.id;
+    };
+    for (const auto* each : tables_.all_feeds()) {
+        if (each->outline && each->outline->parents &&
+            std::ranges::any_of(*each->outline->parents, is_successor))
+            return {};
+    }
+    const auto table = read_target_table(database_.session(), name_of(parent));
+    if (!table) return std::unexpected(table.error());
+    if (!*table || !(*table)->is_partitioned) return {};
+    auto stored = read_table_parts(database_.session(), {(*table)->id});
+    if (!stored) return std::unexpected(stored.error());
+    if (part_named((*stored)[(*table)->id], part.label()) == nullptr) return {};
+    const auto refused = try_change(database_, drop_statement(part, (*table)->name), host_);
+    if (!refused) return std::unexpected(refused.error());
+    if (!refused->empty()) host_.warn(*refused);
+    return {};
+}
+
+target_name parent_parts::name_of(const outline_parent& parent) const {
+    return table_tree(database_, options_, host_).name_of(parent);
 }
 
 refusal parent_parts::build_one(const table_feed& feed, const table_part& part,
@@ -38,7 +97,7 @@ refusal parent_parts::build_one(const table_feed& feed, const table_part& part,
     const auto* parent = partitioned_parent(*feed.outline, part.origin->table_id);
     if (parent == nullptr || !is_legal_name(part.origin->name) || !is_sql_clause(part.sql))
         return "";
-    const auto name = options_.target_of({"", parent->name.schema, parent->name.table});
+    const auto name = name_of(*parent);
     const auto is_of_parent = [&](const table_part& each) {
         return each.kind == part.kind && each.origin &&
                target_name{each.origin->schema, each.origin->table} == name;
@@ -48,21 +107,19 @@ refusal parent_parts::build_one(const table_feed& feed, const table_part& part,
     };
     // If the partition lacks the part, that has been reported.
     const auto* own = part_named(stored, part.label());
-    if (own == nullptr || std::ranges::any_of(stored, is_built) || !do_all_partitions_have(part))
-        return "";
-    auto of_parent = part;
+    if (own == nullptr || std::ranges::any_of(stored, is_built)) return "";
+    auto common = common_part(part);
+    if (!common) return "";
     if (is_of_parent(*own)) {
-        of_parent.name = own->origin->name;
-        return try_change(database_, rename_statement(of_parent, name, part.origin->name), host_);
+        common->name = own->origin->name;
+        return try_change(database_, rename_statement(*common, name, part.origin->name), host_);
     }
     const auto is_below = database_.session().query(
         "SELECT FROM pg_partition_ancestors($1::oid) WHERE relid = to_regclass($2)",
         {std::to_string(feed.table->writer->table().id), name.quoted()});
     if (!is_below) return std::unexpected(is_below.error());
-    of_parent.name = part.origin->name;
-    return is_below->empty()
-               ? ""
-               : try_change(database_, add_statement(of_parent, name.quoted()), host_);
+    return is_below->empty() ? ""
+                             : try_change(database_, add_statement(*common, name.quoted()), host_);
 }
 
 refusal parent_parts::build(const table_feed& feed, bool builds_links) {

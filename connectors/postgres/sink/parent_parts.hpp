@@ -16,9 +16,14 @@ class parent_parts {
     // Call it when all partitions have their own parts, which Postgres then attaches to the
     // parent's. `builds_links`: the foreign keys; otherwise all other parts.
     refusal build(const table_feed& feed, bool builds_links);
+    // After a partition has left its parents: drops their parts that no other partition has.
+    database_result<void> release(const table_outline& former);
 
   private:
-    bool do_all_partitions_have(const table_part& part) const;
+    target_name name_of(const outline_parent& parent) const;
+    std::vector<const table_outline*> partitions_of(std::uint32_t parent) const;
+    std::optional<table_part> common_part(const table_part& part) const;
+    database_result<void> drop(const table_part& part, const outline_parent& parent);
     refusal build_one(const table_feed& feed, const table_part& part,
                       const std::vector<table_part>& stored);
 

@@ -36,6 +36,10 @@ bool have_same_sql(const table_part& one, const table_part& other) {
     return one.kind == other.kind && without_public(one.sql) == without_public(other.sql);
 }
 
+bool is_validated(const table_part& before, const table_part& now) {
+    return without_public(before.sql) == without_public(now.sql) + " NOT VALID";
+}
+
 std::string rename_statement(const table_part& part, const target_name& table,
                              const std::string& new_name) {
     const auto names = connection::identifier(part.name) + (part.is_index() ? " RENAME" : "") +

@@ -12,6 +12,8 @@ std::string without_public(std::string sql);
 const table_part* part_named(const std::vector<table_part>& parts, const std::string& label);
 bool has_index(const table_part& part);
 bool have_same_sql(const table_part& one, const table_part& other);
+// Whether the only difference is that `before` is NOT VALID.
+bool is_validated(const table_part& before, const table_part& now);
 
 // `table` is quoted.
 std::string add_statement(const table_part& part, const std::string& table);

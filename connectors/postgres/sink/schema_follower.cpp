@@ -96,6 +96,9 @@ database_result<void> schema_follower::define(table_feed& feed, const weir_recor
                         std::to_string(outline->id);
     const bool has_two_keys = outline->primary_key || (feed.outline && feed.outline->primary_key);
     const auto former_key = primary_key_name(*feed.table);
+    const bool has_moved =
+        is_followed(feed) && outline->parents && feed.outline->parents != outline->parents;
+    const auto former = has_moved ? *feed.outline : table_outline();
     const auto shared = tables_.define(feed, std::move(*outline), std::move(text), record);
     if (!shared) return std::unexpected(shared.error());
     if (has_two_keys && !former_key.empty() && primary_key_name(*feed.table).empty())
@@ -110,6 +113,7 @@ database_result<void> schema_follower::define(table_feed& feed, const weir_recor
         if (std::exchange(each->awaits_table, false)) each->has_parts = false;
     }
     has_work_ = true;
+    if (auto done = constraints_.parents().release(former); !done) return done;
     if (auto done = follow_relatives(feed, *shared); !done) return done;
     const auto refused = is_followed(feed) ? place(feed, false) : "";
     if (!refused) return std::unexpected(refused.error());
@@ -151,8 +155,9 @@ database_result<void> schema_follower::drop_expressions(table_feed& feed,
         const auto index = table.index_of(options_.stored_name(column.name));
         if (!index || !table.columns[*index].is_generated) continue;
         const auto& stored = table.columns[*index];
-        const bool has_type =
-            without_public(stored.base_type) == without_public(column.base_type());
+        const auto* before =
+            feed.outline->parts ? part_named(*feed.outline->parts, column.name) : nullptr;
+        const bool has_type = before == nullptr || before->sql.starts_with(column.type + " ");
         const auto sql = "ALTER TABLE " + table.owner_of(stored) +
                          (has_type ? " ALTER COLUMN " + stored.quoted + " DROP EXPRESSION"
                                    : " DROP COLUMN " + stored.quoted);
@@ -219,7 +224,7 @@ database_result<void> schema_follower::follow_relatives(
         });
         if (auto found = tables_.find_note(*other); !found) return found;
         for (const auto& [from, to] : names) {
-            if (to.empty())
+            if (to.empty() && !feed.outline->repairs_siblings)
                 other->noted->note.lost_columns.insert(other->outline->find(from)->number);
         }
         tables_.notes().note_change(*other->noted);
@@ -254,6 +259,7 @@ database_result<void> schema_follower::detach_siblings(const table_outline& outl
         auto done = redefine(*each, with_fewer_parents(each->stored.definition, kept->second));
         if (done)
             done = as_obstacle(tree_.leave_former(each->table->name, {before, *each->outline}));
+        if (done) done = constraints_.parents().release(before);
         if (done) done = tables_.reload(*each->table);
         if (!done) return done;
     }
@@ -387,7 +393,9 @@ refusal schema_follower::remove(table_feed& feed) {
                 try_change(database_, keys->string("sql") + "DROP TABLE " + name.quoted(), host_);
         if (refused != "") return refused;
     }
-    if (auto done = forget(feed); !done) return std::unexpected(done.error());
+    auto done = constraints_.parents().release(*feed.outline);
+    if (done) done = forget(feed);
+    if (!done) return std::unexpected(done.error());
     return "";
 }
 

@@ -123,7 +123,7 @@ class parent_comparison {
 database_result<void> find_stray_parents(const compared_servers& servers,
                                          const std::vector<sourced_tables>& sources,
                                          std::vector<std::string>& into) {
-    if (!servers.sink.names_parents()) return {};
+    if (!servers.sink.mirrors() || !servers.sink.names_parents()) return {};
     const auto found = servers.copy.query(
         "SELECT nspname, relname FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE "
         "relkind = 'p' AND NOT EXISTS (SELECT FROM pg_partition_tree(c.oid) t JOIN pg_class p ON "

@@ -334,6 +334,7 @@ std::string definition_json(const table_definition& definition, name_adjustment 
     for (const auto& each : definition.detached)
         detached.push_back(value::object({{"oid", each.id}, {"parents", each.parents_kept}}));
     if (!definition.detached.empty()) out.set("detached", std::move(detached));
+    if (definition.repairs_siblings) out.set("repairs_siblings", true);
     return base::to_valid_utf8(out.dump());
 }
 

@@ -43,6 +43,7 @@ struct table_definition {
     std::vector<std::int16_t> omitted = {};             // the table's columns that no event has
     // Its former siblings, to which a change of its columns does not apply.
     std::vector<detached_table> detached = {};
+    bool repairs_siblings = false;  // a back-fill of all partitions follows
 };
 
 struct definition_input {

@@ -96,6 +96,8 @@ class exact_events {
     void define_streamed(const relation& table, const change_place& place);
     bool define_if_current(const table_facts& table, const change_place& place);
     void repair(const relation& table, const table_definition& next, const change_place& place);
+    std::map<oid, relation> siblings_of(const table_definition& partition) const;
+    bool owe_siblings(const table_definition& partition);
     std::vector<detached_table> find_detached(const table_definition& partition);
     void adopt(const relation& table, table_definition next, const change_place& place);
     void write_definition(const relation& table, const change_place& place, bool repeats);

@@ -20,11 +20,23 @@ std::string layout_name(const relation& table) {
     return table.schema + "." + table.table;
 }
 
+// Without columns.
+relation relation_named(const std::string& name, const table_layout& layout) {
+    return {
+        .id = layout.id, .schema = layout.schema, .table = name.substr(layout.schema.size() + 1)};
+}
+
 // A server that was made from a base backup has the same ids, but not the same slot.
 std::string origin_of(const opened_stream& opened) {
     return short_digest(std::to_string(opened.server.system_id) + " " +
                         std::to_string(opened.server.database_id) + " " + opened.at.slot + " " +
                         to_text(opened.at.slot_begin));
+}
+
+const table_facts::ancestor* partition_root(const table_definition& table) {
+    const bool has_parents = table.parents && !table.parents->empty();
+    return has_parents && !table.parents->back().partitioning.empty() ? &table.parents->back()
+                                                                      : nullptr;
 }
 
 struct former_place {
@@ -218,19 +230,41 @@ void exact_events::repair(const relation& table, const table_definition& next,
     owe(table, reason);
 }
 
-// Their own definitions follow only with their next row, or the next survey.
-std::vector<detached_table> exact_events::find_detached(const table_definition& partition) {
-    if (!partition.parents || partition.parents->empty() || failure_) return {};
-    const auto& root = partition.parents->back();
-    if (root.partitioning.empty()) return {};
-    std::map<oid, std::string> siblings;
+// The other tables that were last defined below the partition's root.
+std::map<oid, relation> exact_events::siblings_of(const table_definition& partition) const {
+    std::map<oid, relation> out;
+    const auto* root = partition_root(partition);
+    if (root == nullptr) return out;
     for (const auto& [name, state] : tables_) {
         const auto& layout = state.layout;
         if (layout.id != partition.id && !layout.schema.empty() &&
-            std::ranges::count(layout.parents, root.id) > 0)
-            siblings[layout.id] = name;
+            std::ranges::count(layout.parents, root->id) > 0)
+            out[layout.id] = relation_named(name, layout);
     }
-    if (siblings.empty()) return {};
+    return out;
+}
+
+// A sink changes the columns of all partitions at once, and may take one column for another.
+bool exact_events::owe_siblings(const table_definition& partition) {
+    const auto siblings = siblings_of(partition);
+    const auto can_read = [&](const auto& each) { return can_back_fill(each.second); };
+    if (siblings.empty() || !std::ranges::all_of(siblings, can_read)) return false;
+    for (const auto& [id, each] : siblings)
+        owe(each, "has a sibling whose columns are uncertain");
+    return true;
+}
+
+// Their own definitions follow only with their next row, or the next survey.
+std::vector<detached_table> exact_events::find_detached(const table_definition& partition) {
+    auto siblings = siblings_of(partition);
+    table_layout own;
+    adopt_layout(own, partition);
+    // The first definition with these columns has listed them.
+    const auto has_columns = [&](const auto& each) {
+        const auto& layout = state_of(each.second).layout;
+        return layout.types == own.types && layout.columns == own.columns;
+    };
+    if (siblings.empty() || failure_ || std::ranges::any_of(siblings, has_columns)) return {};
     const auto ids =
         base::join(siblings, ",", [](const auto& each) { return std::to_string(each.first); });
     const auto found = with_.opened.catalogue->query(
@@ -238,11 +272,11 @@ std::vector<detached_table> exact_events::find_detached(const table_definition& 
         "AS parents FROM pg_class WHERE oid = ANY ($1::oid[]) AND $2::oid NOT IN (SELECT relid "
         "FROM "
         "pg_partition_ancestors(oid))",
-        {"{" + ids + "}", std::to_string(root.id)});
+        {"{" + ids + "}", std::to_string(partition_root(partition)->id)});
     if (!found) failure_ = found.error();
     std::vector<detached_table> out;
     for (const auto& row : found.value_or(std::vector<named_row>())) {
-        const auto& name = siblings[row.number<oid>("oid")];
+        const auto name = layout_name(siblings[row.number<oid>("oid")]);
         auto& layout = tables_[name].layout;
         const auto now = row.array("parents");
         const auto is_same = [](oid id, const std::string& text) {
@@ -262,6 +296,7 @@ void exact_events::adopt(const relation& table, table_definition next, const cha
     auto& state = state_of(table);
     if (changes_layout(state.layout, next)) {
         if (place.snapshot != snapshot_marker::yes) next.detached = find_detached(next);
+        next.repairs_siblings = !next.is_certain && state.layout.id != 0 && owe_siblings(next);
         ++state.epoch;
         if (&state == passing_) pass_.abandon();
     }
@@ -285,6 +320,7 @@ void exact_events::adopt(const relation& table, table_definition next, const cha
     state.definition = std::move(next);
     write_definition(table, place, false);
     state.definition.detached.clear();
+    state.definition.repairs_siblings = false;
 }
 
 void exact_events::write_definition(const relation& table, const change_place& place,
@@ -356,9 +392,7 @@ void exact_events::write_removals(const change_place& place) {
     for (auto& [name, state] : tables_) {
         auto& layout = state.layout;
         if (layout.schema.empty() || present.contains(name) || failure_) continue;
-        const relation table = {.id = layout.id,
-                                .schema = layout.schema,
-                                .table = name.substr(layout.schema.size() + 1)};
+        const auto table = relation_named(name, layout);
         const auto removal =
             find_removal(*with_.opened.catalogue, table,
                          {.parents = layout.parents, .via_root = captured.via_root});
