@@ -363,6 +363,8 @@ def a_check_is_validated_in_one_partition(sync):
     sync.expect_same(PARTS)
 
 
+CASELESS = """create collation caseless (provider = icu, locale = 'und-u-ks-level2',
+    deterministic = false);"""
 COLLATIONS = """select attrelid::regclass::text, attname, attcollation::regcollation::text,
     attnotnull from pg_attribute where attname in ('name', 'big', 'v') and attrelid >= 16384
     and attrelid::regclass::text !~ '^weir' order by 1, 2"""
@@ -370,21 +372,28 @@ COLLATIONS = """select attrelid::regclass::text, attname, attcollation::regcolla
 
 @full_scenario
 def a_mirror_gets_collations(sync):
-    caseless = "create collation caseless (provider = icu, locale = 'und-u-ks-level2', " \
-               "deterministic = false);"
-    sync.source(EVENTS + ROWS + caseless + """create table t(id int primary key,
+    sync.source(EVENTS + ROWS + CASELESS + """create table t(id int primary key,
             name text collate "und-x-icu", big text not null generated always as (upper(name)) stored);
         create table u(name text collate caseless primary key,
             big text collate "C" generated always as (name || '!') stored);
         insert into t values (1, 'straße'); insert into u values ('a')""")
     sync.start(MIRROR).expect("select big from t", "STRASSE")
     wait_for_problem(sync, "public.u does not have the source's collations: .*caseless")
-    sync.target(caseless)
+    sync.target(CASELESS)
     for each in ("update u set name = 'A'", 'alter table events alter v type text collate "C"',
-                 "alter table events alter v type varchar",
+                 "alter table events alter v type varchar, alter v set not null",
                  "alter table t alter big drop not null; insert into t values (2, null)"):
         follow(sync, each)
         sync.expect_same(COLLATIONS)
+
+
+@full_scenario
+def keys_that_differ_in_case_stay_apart(sync):
+    sync.both(CASELESS + "create table t(k text collate caseless primary key, n int)")
+    sync.source("insert into t values ('a', 1)")
+    sync.start().streaming()
+    sync.apply("t", """alter table t alter k type text collate "default";
+        insert into t values ('A', 2)""")
 
 
 @full_scenario

@@ -350,6 +350,27 @@ def uncertain_columns_of_one_partition_repair_all(sync):
 
 
 @full_scenario
+def a_briefly_detached_partition_is_altered_by_itself(sync):
+    sync.source(EVENTS + ROWS)
+    sync.start(MIRROR).streaming()
+    detach = "alter table events detach partition events_2;"
+    attach = "; alter table events attach partition events_2 for values from (10) to (20)"
+    follow(sync, detach + """alter table events_2 add w text; update events_2 set w = v || '!';
+        alter table events_2 drop v; alter table events_2 rename w to v""" + attach,
+           detach + """alter table events rename v to x; alter table events add v text default 'a';
+        update events set x = 'b'; alter table events_2 add x text default 'c'""" + attach)
+    sync.until(lambda: not sync.weir.trace("copy"), "no problem remains")
+
+
+@full_scenario
+def a_parent_is_dropped_with_the_keys_to_it(sync):
+    sync.source(EVENTS + ROWS + """create table note(id int primary key, day int,
+        foreign key (id, day) references events); insert into note values (1, 1)""")
+    sync.start({**MIRROR, "triggers": "skip"}).expect_same(PARTS)
+    follow(sync, "drop table events cascade")
+
+
+@full_scenario
 def a_parent_that_only_the_target_has_is_reported(sync):
     sync.source(EVENTS + ROWS)
     sync.start(MIRROR).streaming()

@@ -186,6 +186,7 @@ struct table_facts {
         std::string partitioning = {};  // RANGE (day); empty if the table only inherits from it
         std::string own_bound = {};     // if it is a partition itself
         std::vector<std::string> primary_key = {};
+        std::vector<std::string> required = {};  // its NOT NULL columns
     };
     relation of;                            // without generated columns
     std::vector<std::string> generated;     // names of generated columns
@@ -224,6 +225,7 @@ struct table_facts {
     std::vector<std::string> generated_identity;
     std::map<oid, std::vector<std::string>> unique_indexes;  // over whole columns and rows
     std::vector<ancestor> ancestors;
+    std::uint32_t link = 0;  // of a partition: changes when it or a parent is attached again
     // These come from one query, so they describe the same moment.
     std::vector<column_version> versions;
     std::uint32_t versions_file = 0;
@@ -255,6 +257,14 @@ using table_choice = std::function<bool(std::string_view schema, std::string_vie
 // if their own names are not taken).
 database_result<std::vector<table_facts>> read_tables(sql_session& on,
                                                       const table_choice& captures);
+
+struct partition_place {
+    std::vector<oid> parents;  // the nearest first
+    std::uint32_t link = 0;    // see table_facts
+};
+// Leaves out the tables that are gone.
+database_result<std::map<oid, partition_place>> read_places(sql_session& on,
+                                                            const std::vector<oid>& tables);
 
 // One table as it is now; nothing when it is gone.
 database_result<std::optional<table_facts>> read_table(sql_session& on, oid id);

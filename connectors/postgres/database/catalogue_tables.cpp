@@ -4,6 +4,7 @@
 #include <unordered_map>
 #include <unordered_set>
 
+#include "base/text/lists.hpp"
 #include "connectors/postgres/database/catalogue.hpp"
 
 namespace weir::connectors::postgres {
@@ -17,7 +18,7 @@ constexpr std::string_view table_columns =
     "pg_has_role(c.relowner, 'USAGE') AS owned, row_security_active(c.oid) AS hides_rows, "
     "c.relkind = 'r' AND c.relhassubclass AS has_children, "
     "CASE WHEN c.relispartition THEN ARRAY(SELECT relid::oid FROM pg_partition_ancestors(c.oid)) "
-    "END AS ancestors ";
+    "END AS ancestors, ";
 constexpr std::string_view table_sources =
     "FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE c.relkind IN ('r', 'p') ";
 
@@ -29,6 +30,11 @@ constexpr std::string_view collation_column =
     "ELSE db.datcollate::text END FROM pg_database db WHERE db.datname = current_database()) "
     "WHEN 'c' THEN o.collcollate::text END ~* '^(C|POSIX|C[.]utf-?8)$' THEN 'b' ELSE 'l' END "
     "FROM pg_collation o WHERE o.oid = a.attcollation) END AS collation, ";
+
+// table_facts::link of pg_class c.
+constexpr std::string_view link_column =
+    "CASE WHEN c.relispartition THEN (SELECT sum(i.xmin::text::int8) % 4294967295 + 1 FROM "
+    "pg_partition_ancestors(c.oid) JOIN pg_inherits i ON i.inhrelid = relid) END AS link ";
 
 // A table before it is known whether it is of interest.
 struct listed_table {
@@ -67,6 +73,7 @@ listed_table listed_from(const named_row& row) {
     facts.owned = row.is_true("owned");
     facts.hides_rows = row.is_true("hides_rows");
     facts.has_children = row.is_true("has_children");
+    facts.link = row.number<std::uint32_t>("link");
     out.ancestors = row.array("ancestors");
     return out;
 }
@@ -205,7 +212,8 @@ database_result<void> read_ancestors(sql_session& on, const string& ids, const t
         "own_bound, "
         "ARRAY(SELECT attname FROM pg_constraint, unnest(conkey) WITH ORDINALITY k(number, place), "
         "pg_attribute WHERE conrelid = c.oid AND contype = 'p' AND attrelid = c.oid "
-        "AND attnum = number ORDER BY place) AS key "
+        "AND attnum = number ORDER BY place) AS key, ARRAY(SELECT attname FROM pg_attribute WHERE "
+        "attrelid = c.oid AND attnum > 0 AND attnotnull) AS required "
         "FROM (SELECT id, above, min(depth) AS depth FROM up GROUP BY 1, 2) up JOIN pg_class c ON "
         "c.oid = up.above "
         "JOIN pg_namespace n ON n.oid = c.relnamespace ORDER BY c.oid",
@@ -221,6 +229,7 @@ database_result<void> read_ancestors(sql_session& on, const string& ids, const t
         above.partitioning = row.text("partitioning");
         above.own_bound = row.text("own_bound");
         above.primary_key = row.array("key");
+        above.required = row.array("required");
         for (const auto& each : row.array("columns"))
             above.columns.emplace_back(each.substr(each.find(' ') + 1),
                                        number_from<std::int16_t>(each));
@@ -328,9 +337,10 @@ database_result<void> read_details(sql_session& on, std::vector<table_facts>& ta
 
 database_result<std::vector<table_facts>> read_tables(sql_session& on,
                                                       const table_choice& captures) {
-    const auto got = on.query("SELECT " + string(table_columns) + string(table_sources) +
-                              "AND n.nspname !~ '^pg_' AND n.nspname <> 'information_schema' "
-                              "ORDER BY n.nspname, c.relname");
+    const auto got =
+        on.query("SELECT " + string(table_columns) + string(link_column) + string(table_sources) +
+                 "AND n.nspname !~ '^pg_' AND n.nspname <> 'information_schema' "
+                 "ORDER BY n.nspname, c.relname");
     if (!got) return std::unexpected(got.error());
     std::vector<listed_table> listed;
     std::unordered_set<string> roots;  // partitioned tables that are taken
@@ -357,14 +367,32 @@ database_result<std::vector<table_facts>> read_tables(sql_session& on,
 }
 
 database_result<std::optional<table_facts>> read_table(sql_session& on, oid id) {
-    const auto got =
-        on.query("SELECT " + string(table_columns) + string(table_sources) + "AND c.oid = $1::oid",
-                 {std::to_string(id)});
+    const auto got = on.query("SELECT " + string(table_columns) + string(link_column) +
+                                  string(table_sources) + "AND c.oid = $1::oid",
+                              {std::to_string(id)});
     if (!got) return std::unexpected(got.error());
     if (got->empty()) return std::nullopt;
     std::vector<table_facts> out = {std::move(listed_from(got->front()).facts)};
     if (auto read = read_details(on, out); !read) return std::unexpected(read.error());
     return std::move(out[0]);
+}
+
+database_result<std::map<oid, partition_place>> read_places(sql_session& on,
+                                                            const std::vector<oid>& tables) {
+    const auto ids = base::join(tables, ",", [](oid each) { return std::to_string(each); });
+    const auto got = on.query(
+        "SELECT c.oid, ARRAY(SELECT relid::oid FROM pg_partition_ancestors(c.oid) WHERE relid <> "
+        "c.oid) AS parents, " +
+            string(link_column) + "FROM pg_class c WHERE c.oid = ANY ($1::oid[])",
+        {"{" + ids + "}"});
+    if (!got) return std::unexpected(got.error());
+    std::map<oid, partition_place> out;
+    for (const auto& row : *got) {
+        auto& place = out[row.number<oid>("oid")] = {{}, row.number<std::uint32_t>("link")};
+        for (const auto& each : row.array("parents"))
+            place.parents.push_back(number_from<oid>(each));
+    }
+    return out;
 }
 
 std::vector<const table_facts*> captured_tables(const std::vector<table_facts>& all,

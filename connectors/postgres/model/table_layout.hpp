@@ -40,6 +40,7 @@ struct table_layout {
     // Empty if an earlier release wrote the definition, or the table's removal has followed it.
     std::string schema = {};
     std::vector<oid> parents = {};
+    std::uint32_t link = 0;  // table_facts::link, as far as the stream has surely passed it
 
     bool operator==(const table_layout&) const = default;
 };

@@ -430,22 +430,40 @@ refusal constraint_keeper::drop_outdated(table_feed& feed) {
 }
 
 // A column whose source has never had a collation keeps the one that the user has given it.
-refusal constraint_keeper::collate(table_feed& feed) {
+refusal constraint_keeper::collate(table_feed& feed, bool only_keys) {
     const auto& table = feed.table->writer->table();
-    for (const auto& each : as_configured(*feed.outline, options_, feed.stored.topic).columns) {
+    const auto outline = as_configured(*feed.outline, options_, feed.stored.topic);
+    for (const auto& each : outline.columns) {
         const auto index = table.index_of(each.name);
         if (!index || !feed.noted->note.collated_columns.contains(each.number)) continue;
         const auto& column = table.columns[*index];
         if (without_public(column.collation) == without_public(each.collation)) continue;
+        const bool merges_keys =
+            column.is_nondeterministic && std::ranges::count(outline.key, each.name) > 0;
+        if (each.nondeterministic == nondeterminism::later || (only_keys && !merges_keys)) continue;
+        if (only_keys && each.nondeterministic == nondeterminism::now) continue;
         const auto sql = "ALTER TABLE " + table.owner_of(column) + " ALTER COLUMN " +
                          column.quoted + " TYPE " + column.declared_type +
                          (each.collation.empty() ? "" : " COLLATE " + each.collation);
-        auto refused = change_without_generated(feed, sql);
+        if (!options_.alters_tables())
+            return "schema.evolution does not allow it; run: " + sql + ";";
+        feed.table->is_outdated = true;
+        auto refused = options_.mirrors() ? change_without_generated(feed, sql)
+                                          : try_change(database_, sql, host_);
         if (refused && refused->contains("partition key"))
             *refused += " drop the partitioned table, and reset the sink";
         if (refused != "") return refused;
     }
     return "";
+}
+
+refusal constraint_keeper::separate_keys(table_feed& feed) {
+    if (!feed.table->writer || feed.noted->note.collated_columns.empty()) return "";
+    auto out = collate(feed, true);
+    if (out && !out->empty())
+        out->insert(0, "table " + feed.table->name.text() +
+                           " would merge keys that the source's collation tells apart: ");
+    return out;
 }
 
 // Also drops the source's generated columns that the server names as being in the way, or changes
@@ -615,6 +633,9 @@ bool constraint_keeper::has_work(const table_feed& feed, stage at) {
     const auto is_inherited = [&](const table_part& each) {
         return each.origin && (each.kind == part_kind::foreign_key) == (at == stage::link_parents);
     };
+    if (at == stage::build_parents &&
+        std::ranges::any_of(feed.outline->columns, &outline_column::is_required_in_root))
+        return true;
     if (at == stage::build_parents || at == stage::link_parents)
         return std::ranges::any_of(*feed.outline->parts, is_inherited);
     return at != stage::collate || !feed.noted->note.collated_columns.empty();
@@ -625,7 +646,7 @@ refusal constraint_keeper::run_stage(table_feed& feed, stage at) {
         case stage::drop:
             return drop_outdated(feed);
         case stage::collate:
-            return collate(feed);
+            return collate(feed, false);
         case stage::key:
             if (auto refused = require_generated(feed); refused != "") return refused;
             return complete_primary_key(feed);

@@ -27,6 +27,9 @@ class constraint_keeper {
     // to it. Adds them again, or suspends those that no longer fit.
     database_result<void> force(table_feed& feed, const database_error& refused,
                                 const evolution_attempt& attempt);
+    // Before the next row: changes a nondeterministic collation of the key that the source has
+    // left.
+    refusal separate_keys(table_feed& feed);
     // Fails for a constraint of the target's own that does not hold, so that the suspension is
     // rolled back. While the table `is_loading`, the source's constraints stay suspended.
     refusal restore(table_feed& feed, bool is_loading);
@@ -81,7 +84,7 @@ class constraint_keeper {
     refusal restore_primary_key(table_feed& feed, const table_outline& outline);
     refusal drop_or_rename(table_feed& feed, const table_part& own, std::uint32_t source_id);
     refusal drop_outdated(table_feed& feed);
-    refusal collate(table_feed& feed);
+    refusal collate(table_feed& feed, bool only_keys);
     refusal change_without_generated(const table_feed& feed, std::string sql);
     refusal allow_null(const target_table& table, const target_column& column);
     refusal require_generated(const table_feed& feed);

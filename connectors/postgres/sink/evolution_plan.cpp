@@ -77,7 +77,8 @@ class evolution_planner {
     std::string declaration(const outline_column& column) const {
         const bool is_collated =
             in_.mode == evolution_mode::mirror && !column.collation.empty() &&
-            (is_in_partition_key(column) || in_.has_collation(column.collation));
+            (is_in_partition_key(column) || (column.nondeterministic != nondeterminism::later &&
+                                             in_.has_collation(column.collation)));
         return quote(column.name) + " " + in_.type_of(column) +
                (is_collated ? " COLLATE " + column.collation : "");
     }
@@ -153,6 +154,19 @@ class evolution_planner {
         return create + " PARTITION OF " + parent->name.quoted() + " " + in_.now.bound;
     }
 
+    // The definitions of the siblings may not show yet that the source has dropped NOT NULL.
+    void allow_nulls_in_parent() {
+        for (const auto& each : in_.parent->columns) {
+            const auto* column = in_.now.find(each.name);
+            if (!each.is_required || !in_.now.is_exact || column == nullptr || column->is_required)
+                continue;
+            const auto* key = in_.parent->primary_key();
+            if (key == nullptr || std::ranges::count(key->columns, each.name) == 0)
+                add("ALTER TABLE " + in_.parent->owner_of(each) + " ALTER COLUMN " + each.quoted +
+                    " DROP NOT NULL");
+        }
+    }
+
     void create() {
         auto sql = create_statement();
         const bool is_off = in_.mode == evolution_mode::none;
@@ -162,6 +176,7 @@ class evolution_planner {
                             (is_off ? "none" : "columns") + "\"; run: " + sql + ";";
             return;
         }
+        if (in_.parent != nullptr && in_.mode == evolution_mode::mirror) allow_nulls_in_parent();
         add(std::move(sql));
         const bool has_key = !in_.now.key.empty();
         if (has_key && in_.keeps_history && (in_.has_events || in_.now.is_view))

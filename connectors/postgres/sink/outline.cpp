@@ -90,6 +90,9 @@ std::expected<table_outline, std::string> read_outline(const base::json::value& 
                               .labels = strings_in(each["labels"]),
                               .is_required = each["not_null"].is_true(),
                               .is_hidden = each["hidden"].is_true()};
+        column.is_required_in_root = each["not_null_in_root"].is_true();
+        if (const auto since = each["nondeterministic"].string(); !since.empty())
+            column.nondeterministic = since == "now" ? nondeterminism::now : nondeterminism::later;
         if (each["missing"].is_string()) column.missing = each["missing"].string();
         const bool has_types = !column.type.empty() && is_type_name(column.type) &&
                                is_type_name(column.base) && is_type_name(column.enum_name) &&

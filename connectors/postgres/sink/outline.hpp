@@ -15,6 +15,13 @@
 
 namespace weir::connectors::postgres {
 
+// Whether a column's collation takes different texts for equal.
+enum class nondeterminism : std::uint8_t {
+    none,
+    later,  // the source's catalog says so, but the rows that follow may be older
+    now
+};
+
 struct outline_column {
     std::string name;
     std::string type;
@@ -28,6 +35,8 @@ struct outline_column {
     bool is_hidden = false;                 // the source masks, hashes or truncates it
     std::vector<std::string> aliases = {};  // of an Avro field: its names in older records
     bool is_absent = false;                 // earlier records had it, but the last ones did not
+    bool is_required_in_root = false;
+    nondeterminism nondeterministic = nondeterminism::none;
 
     const std::string& base_type() const { return base.empty() ? type : base; }
     // A domain may be replaced by another of the same name.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "base/text/lists.hpp"
 #include "connectors/postgres/database/table_parts.hpp"
 #include "connectors/postgres/sink/part_sql.hpp"
 
@@ -122,12 +123,36 @@ refusal parent_parts::build_one(const table_feed& feed, const table_part& part,
                              : try_change(database_, add_statement(*common, name.quoted()), host_);
 }
 
+refusal parent_parts::require_columns(const table_feed& feed) {
+    if (!feed.outline->parents || feed.outline->parents->empty()) return "";
+    const auto& root = feed.outline->parents->back();
+    const auto table = read_target_table(database_.session(), name_of(root));
+    if (!table) return std::unexpected(table.error());
+    if (!*table || !(*table)->is_partitioned) return "";
+    std::vector<std::string> changes;
+    for (const auto& each : feed.outline->columns) {
+        const auto index = (*table)->index_of(options_.stored_name(each.name));
+        if (!each.is_required_in_root || !index || (*table)->columns[*index].is_required) continue;
+        const auto is_required = [&](const table_outline* partition) {
+            const auto* same = partition->find(each.name);
+            return same != nullptr && same->is_required_in_root;
+        };
+        if (options_.writes(feed.stored.topic, each.name) &&
+            std::ranges::all_of(partitions_of(static_cast<std::uint32_t>(root.id)), is_required))
+            changes.push_back("ALTER COLUMN " + (*table)->columns[*index].quoted + " SET NOT NULL");
+    }
+    if (changes.empty()) return "";
+    return try_change(database_,
+                      "ALTER TABLE " + (*table)->name.quoted() + " " + base::join(changes, ", "),
+                      host_);
+}
+
 refusal parent_parts::build(const table_feed& feed, bool builds_links) {
     const auto& table = feed.table->writer->table();
     if (table.root.empty() || !options_.names_parents()) return "";
     auto stored = read_table_parts(database_.session(), {table.id});
     if (!stored) return std::unexpected(stored.error());
-    refusal out = "";
+    auto out = builds_links ? "" : require_columns(feed);
     for (const auto& each : *feed.outline->parts) {
         if (!out || !each.origin || builds_links != (each.kind == part_kind::foreign_key)) continue;
         if (auto refused = build_one(feed, each, (*stored)[table.id]); !refused || out->empty())

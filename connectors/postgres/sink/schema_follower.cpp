@@ -115,7 +115,9 @@ database_result<void> schema_follower::define(table_feed& feed, const weir_recor
     has_work_ = true;
     if (auto done = constraints_.parents().release(former); !done) return done;
     if (auto done = follow_relatives(feed, *shared); !done) return done;
-    const auto refused = is_followed(feed) ? place(feed, false) : "";
+    if (!is_followed(feed)) return {};
+    if (auto done = as_obstacle(constraints_.separate_keys(feed)); !done) return done;
+    const auto refused = place(feed, false);
     if (!refused) return std::unexpected(refused.error());
     return {};
 }
@@ -381,16 +383,8 @@ refusal schema_follower::remove(table_feed& feed) {
         return has_successor && options_.alters_tables() ? tree_.detach(name) : "";
     }
     if (!is_gone) {
-        // The source has dropped the foreign keys too. Views are the user's to drop.
-        const auto keys = database_.session().query_row(
-            "SELECT string_agg(format('ALTER TABLE %s DROP CONSTRAINT %I; ', conrelid::regclass, "
-            "conname), '') AS sql FROM pg_constraint WHERE confrelid = $1::oid AND conparentid = 0",
-            {std::to_string(feed.table->writer->table().id)});
-        if (!keys) return std::unexpected(keys.error());
         auto refused = tree_.detach(name);
-        if (refused == "")
-            refused =
-                try_change(database_, keys->string("sql") + "DROP TABLE " + name.quoted(), host_);
+        if (refused == "") refused = tree_.drop(feed.table->writer->table());
         if (refused != "") return refused;
     }
     auto done = constraints_.parents().release(*feed.outline);
@@ -411,20 +405,28 @@ database_result<void> schema_follower::settle_tables(const std::vector<table_fee
             if (!each->is_placed) unsettled_.insert(each->stored.topic);
             if (obstacle_.empty()) obstacle_ = *refused;
         }
-        if (!removes || !options_.mirrors()) continue;
-        for (const auto& parent : dropped_parents_) {
-            const auto family = tree_.family_of(parent.quoted());
-            if (!family) return std::unexpected(family.error());
-            if (family->size() != 1 || is_name_of_parent(parent)) continue;
-            const auto table = read_target_table(database_.session(), parent);
-            if (!table) return std::unexpected(table.error());
-            if (!*table || !(*table)->is_partitioned) continue;
-            const auto refused = try_change(database_, "DROP TABLE " + parent.quoted(), host_);
-            if (!refused) return std::unexpected(refused.error());
-            if (!refused->empty()) host_.warn(*refused);
-        }
+        if (auto done = removes ? drop_parents() : database_result<void>(); !done) return done;
     }
-    dropped_parents_.clear();
+    return {};
+}
+
+// Keeps those that the target refuses to drop for the next attempt.
+database_result<void> schema_follower::drop_parents() {
+    for (const auto& parent : std::exchange(dropped_parents_, {})) {
+        if (!options_.mirrors() || std::ranges::count(dropped_parents_, parent) > 0) continue;
+        const auto family = tree_.family_of(parent.quoted());
+        if (!family) return std::unexpected(family.error());
+        // A partition of it may still wait for its removal.
+        if (family->size() > 1 && !obstacle_.empty()) dropped_parents_.push_back(parent);
+        if (family->size() != 1 || is_name_of_parent(parent)) continue;
+        const auto table = read_target_table(database_.session(), parent);
+        if (!table) return std::unexpected(table.error());
+        if (!*table || !(*table)->is_partitioned) continue;
+        const auto refused = tree_.drop(**table);
+        if (!refused) return std::unexpected(refused.error());
+        if (!refused->empty()) dropped_parents_.push_back(parent);
+        if (obstacle_.empty()) obstacle_ = *refused;
+    }
     return {};
 }
 
@@ -523,6 +525,9 @@ database_result<void> schema_follower::settle(const topic_loads& loads) {
     if (obstacle_.empty() || failing_since_ms_ == 0)
         failing_since_ms_ = obstacle_.empty() ? 0 : now_ms;
     retry_at_ms_ = now_ms + std::max(retry_ms_min, retry_pause_factor * (now_ms - began_ms));
+    // The attempt that makes it a problem must not wait for a long pause.
+    if (const auto due_ms = failing_since_ms_ + obstacle_grace_ms; now_ms < due_ms)
+        retry_at_ms_ = std::min(retry_at_ms_, due_ms);
     tables_.notes().set_obstacle(now_ms - failing_since_ms_ < obstacle_grace_ms ? "" : obstacle_);
     return {};
 }

@@ -40,6 +40,7 @@ class schema_follower {
     refusal remove(table_feed& feed);
     refusal place(table_feed& feed, bool is_at_cut);
     database_result<void> settle_tables(const std::vector<table_feed*>& feeds);
+    database_result<void> drop_parents();
     database_result<void> settle_parts(const std::vector<table_feed*>& feeds,
                                        const topic_loads& loads);
     database_result<void> check_children(const std::vector<table_feed*>& feeds);

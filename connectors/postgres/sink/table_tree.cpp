@@ -165,6 +165,15 @@ refusal table_tree::detach(const target_name& table) {
     return try_change(database_, unlink_statement(table, parent, bound), host_);
 }
 
+refusal table_tree::drop(const target_table& table) {
+    const auto keys = database_.session().query_row(
+        "SELECT string_agg(format('ALTER TABLE %s DROP CONSTRAINT %I; ', conrelid::regclass, "
+        "conname), '') AS sql FROM pg_constraint WHERE confrelid = $1::oid AND conparentid = 0",
+        {std::to_string(table.id)});
+    if (!keys) return std::unexpected(keys.error());
+    return try_change(database_, keys->string("sql") + "DROP TABLE " + table.name.quoted(), host_);
+}
+
 // Renames only partitioned parents. An inheritance parent is renamed by its own definition event.
 refusal table_tree::rename_parents(const outline_change& change) {
     for (const auto& before : *change.before.parents) {
@@ -231,7 +240,7 @@ refusal table_tree::drop_replaced(const outline_parent& parent) {
            parent.partitioning + "; detach the partitions that you need, and run: " + sql + ";";
 }
 
-// Without NOT NULL, which only some partitions may have.
+// Without NOT NULL, which only some partitions may have; see parent_parts.
 refusal table_tree::create_parent(const target_table& child, const outline_parent& parent,
                                   const table_outline& outline) {
     const auto name = name_of(parent);

@@ -37,6 +37,8 @@ class table_tree {
                                      bool fits_columns);
     // Does nothing if the table is no partition.
     refusal detach(const target_name& table);
+    // With the foreign keys to it, which the source has dropped too. Views are the user's to drop.
+    refusal drop(const target_table& table);
     // The partitioned tables above it, the nearest first.
     database_result<std::vector<target_name>> ancestors_of(target_name table,
                                                            std::size_t count_max);

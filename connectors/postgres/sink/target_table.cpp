@@ -36,6 +36,7 @@ SELECT a.attname, a.attnotnull, a.attgenerated <> '' AS is_generated, a.attident
   format_type(a.atttypid, a.atttypmod) AS declared, format_type(t.oid, -1) AS bare,
   format_type(t.oid, b.modifier) AS base,
   nullif(nullif(a.attcollation, 0), 100)::regcollation AS collation,
+  (SELECT collisdeterministic FROM pg_collation WHERE oid = a.attcollation) AS is_deterministic,
   e.oid IS NOT NULL AS is_array, coalesce(eb.typname, e.typname, t.typname) AS element,
   (SELECT 'OPERATOR(' || oprnamespace::regnamespace::text || '.=)' FROM pg_operator
    WHERE oprname = '=' AND oprleft = t.oid AND oprright = t.oid AND oprnamespace = t.typnamespace
@@ -128,7 +129,8 @@ target_column target_column_of(const named_row& row) {
             .owner = row.string("owner"),
             .number = row.number<std::int64_t>("attnum"),
             .base_type = row.string("base"),
-            .collation = row.string("collation")};
+            .collation = row.string("collation"),
+            .is_nondeterministic = row.text("is_deterministic") == "f"};
 }
 
 std::string changed_key_advice(const target_table& table, const table_use& use,

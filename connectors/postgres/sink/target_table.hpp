@@ -44,8 +44,9 @@ struct target_column {
     bool can_move_sequence = true;
     std::string owner;        // quoted: the topmost table that has the column, if it is inherited
     std::int64_t number = 0;  // attnum
-    std::string base_type = {};  // `declared_type`, or a domain's base type with its modifier
-    std::string collation = {};  // as SQL; empty: none, or the database's default
+    std::string base_type = {};        // `declared_type`, or a domain's base type with its modifier
+    std::string collation = {};        // as SQL; empty: none, or the database's default
+    bool is_nondeterministic = false;  // that collation
 
     // For a column of a relative, which must have the same type and collation.
     std::string declaration() const {

@@ -72,12 +72,13 @@ void describe_default(const definition_input& input, const column& streamed, def
 }
 
 // The catalog may be ahead, and the type that it has may be the only one with a collation.
-std::string collation_of(const table_facts& facts, const column& field, std::int16_t number) {
-    const auto now = std::ranges::find(facts.of.columns, number, &column::number);
-    if (now == facts.of.columns.end() || now->type != field.type) return {};
-    const auto found =
-        std::ranges::find(facts.versions, number, &table_facts::column_version::number);
-    return found == facts.versions.end() ? "" : found->collation;
+void describe_collation(const table_facts& facts, const column& field, defined_column& out) {
+    const auto now = std::ranges::find(facts.of.columns, out.number, &column::number);
+    if (now == facts.of.columns.end() || now->type != field.type) return;
+    for (const auto& each : facts.versions) {
+        if (each.number == out.number) out.collation = each.collation;
+    }
+    out.is_nondeterministic = now->collation == 'n';
 }
 
 catalogue_columns columns_in_catalogue(const definition_input& input) {
@@ -151,7 +152,12 @@ void describe_parents(const table_facts& facts, const numbered_columns& hidden,
             if (each.partitioning.contains(field.name) || field.name.contains('"')) return;
         }
     }
+    if (!parents.empty() && !parents.back().partitioning.empty()) {
+        for (auto& each : out.columns)
+            each.is_required_in_root = std::ranges::count(parents.back().required, each.name) > 0;
+    }
     out.parents = std::move(parents);
+    out.link = facts.link;
 }
 
 // Likewise for the SQL of a constraint or an index.
@@ -268,6 +274,7 @@ base::json::value parts_json(const std::vector<table_part>& parts) {
 table_definition make_definition(const definition_input& input) {
     const auto& table = input.table.of();
     table_definition out;
+    out.is_streamed = input.before != nullptr;
     for (const auto& each : input.table.key()) {
         const auto& field = table.columns[each.index];
         out.key.push_back(field.name);
@@ -281,7 +288,7 @@ table_definition make_definition(const definition_input& input) {
         auto& made = out.columns.emplace_back(name, number);
         if (!is_hidden) describe_type(*field, input, made);
         if (!is_hidden && input.catalogue != nullptr)
-            made.collation = collation_of(*input.catalogue, *field, number);
+            describe_collation(*input.catalogue, *field, made);
         made.not_null = field->in_key;
         made.is_hidden = is_hidden;
         describe_default(input, *field, made);
@@ -307,11 +314,14 @@ std::string definition_json(const table_definition& definition, name_adjustment 
         made.set("type", each.type);
         if (!each.base.empty()) made.set("base", each.base);
         if (!each.collation.empty()) made.set("collation", each.collation);
+        if (each.is_nondeterministic)
+            made.set("nondeterministic", definition.is_collation_ahead ? "later" : "now");
         if (each.enum_id != 0) {
             made.set("enum", each.enum_name);
             made.set("labels", value::array_of(each.labels));
         }
         if (each.not_null) made.set("not_null", true);
+        if (each.not_null && each.is_required_in_root) made.set("not_null_in_root", true);
         if (each.is_hidden) made.set("hidden", true);
         if (each.missing) made.set("missing", *each.missing);
         columns.push_back(std::move(made));
@@ -380,6 +390,16 @@ std::string_view reason_to_read(const table_layout& before, const table_definiti
         if (each.has_default && !each.missing) return "has a new column with a default";
     }
     return {};
+}
+
+bool has_collation_ahead(const table_definition& before, const table_definition& now) {
+    return now.is_streamed && std::ranges::any_of(now.columns, [&](const defined_column& each) {
+               if (!each.is_nondeterministic) return false;
+               const auto same =
+                   std::ranges::find(before.columns, each.number, &defined_column::number);
+               return before.id != now.id || before.is_collation_ahead ||
+                      same == before.columns.end() || same->collation != each.collation;
+           });
 }
 
 bool is_still_current(const table_facts& earlier, const table_facts& now) {

@@ -25,7 +25,9 @@ struct defined_column {
     std::optional<std::string> missing = {};
     bool has_default = false;
     bool not_null = false;
-    bool is_hidden = false;  // masked, hashed or truncated
+    bool is_hidden = false;            // masked, hashed or truncated
+    bool is_nondeterministic = false;  // its collation
+    bool is_required_in_root = false;
 };
 
 struct table_definition {
@@ -39,6 +41,9 @@ struct table_definition {
     table_facts::ancestor parent = {};  // without a bound: none, or not disclosed
     // From the direct parent up. Nothing if they are not known, or a partition key is hidden.
     std::optional<std::vector<table_facts::ancestor>> parents = {};
+    std::uint32_t link = 0;                             // see table_facts
+    bool is_streamed = false;                           // the catalog may be ahead of the rows
+    bool is_collation_ahead = false;                    // so may a nondeterministic collation
     std::optional<std::vector<table_part>> parts = {};  // nothing if they are not known
     std::vector<std::int16_t> omitted = {};             // the table's columns that no event has
     // Its former siblings, to which a change of its columns does not apply.
@@ -72,6 +77,9 @@ void adopt_layout(table_layout& layout, const table_definition& now);
 // Why a reader cannot derive the table's rows from the earlier events and this definition; empty
 // if it can. The text continues "table NAME ".
 std::string_view reason_to_read(const table_layout& before, const table_definition& now);
+
+// Whether `now` has a nondeterministic collation that the stream may not have reached.
+bool has_collation_ahead(const table_definition& before, const table_definition& now);
 
 // Whether `earlier` still describes the table. It may be a partition under the name of `now`.
 bool is_still_current(const table_facts& earlier, const table_facts& now);

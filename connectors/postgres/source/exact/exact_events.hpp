@@ -99,6 +99,7 @@ class exact_events {
     std::map<oid, relation> siblings_of(const table_definition& partition) const;
     bool owe_siblings(const table_definition& partition);
     std::vector<detached_table> find_detached(const table_definition& partition);
+    void prepare_family(const relation& table, table_definition& next, const change_place& place);
     void adopt(const relation& table, table_definition next, const change_place& place);
     void write_definition(const relation& table, const change_place& place, bool repeats);
     void write_event(const relation& table, const std::string& json, const change_place& place);

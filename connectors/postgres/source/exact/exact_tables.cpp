@@ -39,6 +39,11 @@ const table_facts::ancestor* partition_root(const table_definition& table) {
                                                                       : nullptr;
 }
 
+// Whether the partition was detached after the layout was taken, even if it is attached again.
+bool has_left(const table_layout& layout, std::uint32_t link) {
+    return layout.link != 0 && layout.link != link;
+}
+
 struct former_place {
     const std::vector<oid>& parents;
     bool via_root = false;
@@ -265,41 +270,56 @@ std::vector<detached_table> exact_events::find_detached(const table_definition& 
         return layout.types == own.types && layout.columns == own.columns;
     };
     if (siblings.empty() || failure_ || std::ranges::any_of(siblings, has_columns)) return {};
-    const auto ids =
-        base::join(siblings, ",", [](const auto& each) { return std::to_string(each.first); });
-    const auto found = with_.opened.catalogue->query(
-        "SELECT oid, ARRAY(SELECT relid::oid FROM pg_partition_ancestors(oid) WHERE relid <> oid) "
-        "AS parents FROM pg_class WHERE oid = ANY ($1::oid[]) AND $2::oid NOT IN (SELECT relid "
-        "FROM "
-        "pg_partition_ancestors(oid))",
-        {"{" + ids + "}", std::to_string(partition_root(partition)->id)});
-    if (!found) failure_ = found.error();
+    std::vector<oid> ids;
+    for (const auto& [id, each] : siblings)
+        ids.push_back(id);
+    const auto places = read_places(*with_.opened.catalogue, ids);
+    if (!places) failure_ = places.error();
     std::vector<detached_table> out;
-    for (const auto& row : found.value_or(std::vector<named_row>())) {
-        const auto name = layout_name(siblings[row.number<oid>("oid")]);
-        auto& layout = tables_[name].layout;
-        const auto now = row.array("parents");
-        const auto is_same = [](oid id, const std::string& text) {
-            return std::to_string(id) == text;
-        };
-        layout.parents.erase(std::ranges::mismatch(layout.parents, now, is_same).in1,
-                             layout.parents.end());
+    for (const auto& [id, now] : places.value_or(std::map<oid, partition_place>())) {
+        auto& layout = state_of(siblings[id]).layout;
+        const bool is_below = std::ranges::count(now.parents, partition_root(partition)->id) > 0;
+        if (is_below && !has_left(layout, now.link)) continue;
+        const auto kept = is_below ? layout.parents.begin()
+                                   : std::ranges::mismatch(layout.parents, now.parents).in1;
+        layout.parents.erase(kept, layout.parents.end());
         // It needs a definition even if it is attached again before then.
         layout.checksum.clear();
-        changed_.insert(name);
-        out.push_back({layout.id, layout.parents.size()});
+        changed_.insert(layout_name(siblings[id]));
+        out.push_back({id, layout.parents.size()});
     }
     return out;
 }
 
+// A partition that was detached meanwhile may have been altered by itself. It then gets a
+// definition without parents first.
+void exact_events::prepare_family(const relation& table, table_definition& next,
+                                  const change_place& place) {
+    const auto& before = state_of(table).layout;
+    if (partition_root(next) == nullptr || place.snapshot == snapshot_marker::yes) return;
+    if (before.id == next.id && has_left(before, next.link)) {
+        auto alone = next;
+        alone.parent = {};
+        alone.parents->clear();
+        write_event(table, definition_json(alone, with_.settings.events.field_names), place);
+        return;
+    }
+    next.detached = find_detached(next);
+    next.repairs_siblings = !next.is_certain && before.id != 0 && owe_siblings(next);
+}
+
 void exact_events::adopt(const relation& table, table_definition next, const change_place& place) {
     auto& state = state_of(table);
+    next.is_collation_ahead = has_collation_ahead(state.definition, next);
     if (changes_layout(state.layout, next)) {
-        if (place.snapshot != snapshot_marker::yes) next.detached = find_detached(next);
-        next.repairs_siblings = !next.is_certain && state.layout.id != 0 && owe_siblings(next);
+        prepare_family(table, next, place);
         ++state.epoch;
         if (&state == passing_) pass_.abandon();
     }
+    const bool is_new_link = state.layout.id != next.id || state.layout.link == 0;
+    if ((is_new_link || !next.is_streamed) &&
+        std::exchange(state.layout.link, next.link) != next.link)
+        changed_.insert(layout_name(table));
     adopt_layout(state.layout, next);
     state.layout.schema = table.schema;
     if (next.parents) state.layout.parents.clear();
