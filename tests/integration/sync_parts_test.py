@@ -356,6 +356,18 @@ def a_part_of_a_parent_goes_with_its_last_partitions(sync):
 
 
 @full_scenario
+def parts_do_not_keep_a_partition_in_or_out(sync):
+    sync.source(EVENTS + ROWS + """alter table events add check (id < 99);
+        create table note(id int primary key, day int); insert into note values (1, 1);
+        alter table note add constraint f foreign key (id, day) references events""")
+    sync.start({**MIRROR, "triggers": "skip"}).expect_same(PARTS)
+    follow(sync, f"""create table events_3 partition of events {THIRD[:-1]} partition by hash (id);
+        create table events_4 partition of events_3 for values with (modulus 1, remainder 0);
+        insert into events values (20, 20)""", """alter table note drop constraint f;
+        alter table events detach partition events_1; update events_1 set v = 'alone'""")
+
+
+@full_scenario
 def a_check_is_validated_in_one_partition(sync):
     sync.source(EVENTS + ROWS + "alter table events add constraint small check (id < 15) not valid")
     sync.start(MIRROR).expect_same(PARTS)

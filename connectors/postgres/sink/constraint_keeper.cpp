@@ -138,9 +138,13 @@ database_result<bool> constraint_keeper::suspend_not_null(table_feed& feed, bool
     return has_way;
 }
 
-// Suspends the source's foreign keys to the table if they prevent the change.
 refusal constraint_keeper::drop_unique(table_feed& feed, const std::string& sql) {
-    if (auto refused = try_change(database_, sql, host_); !refused || refused->empty())
+    return without_keys_to(feed, [&] { return try_change(database_, sql, host_); });
+}
+
+refusal constraint_keeper::without_keys_to(table_feed& feed,
+                                           const std::function<refusal()>& change) {
+    if (auto refused = change(); !refused || refused->empty() || !feed.table->writer)
         return refused;
     std::vector<dropped_part> dropped;
     if (auto done = drop_keys_to(*feed.table, dropped); !done) return std::unexpected(done.error());
@@ -150,7 +154,7 @@ refusal constraint_keeper::drop_unique(table_feed& feed, const std::string& sql)
         if (!options_.mirrors())
             note_suspended(*each.feed, each.name, std::string(owner_prefix) + each.sql.owner);
     }
-    return try_change(database_, sql, host_);
+    return change();
 }
 
 void constraint_keeper::owe_primary_key(table_feed& feed, const std::string& name) {
@@ -258,7 +262,7 @@ database_result<void> constraint_keeper::drop_keys_to(const sink_table& table,
     const auto keys = database_.session().query(
         "SELECT k.oid, conrelid AS owner, nspname, relname FROM pg_constraint k "
         "JOIN pg_class c ON c.oid = conrelid JOIN pg_namespace n ON n.oid = relnamespace WHERE "
-        "confrelid = $1::oid",
+        "confrelid = $1::oid OR confrelid IN (SELECT relid FROM pg_partition_ancestors($1::oid))",
         {std::to_string(table.writer->table().id)});
     if (!keys) return std::unexpected(keys.error());
     for (const auto& key : *keys) {

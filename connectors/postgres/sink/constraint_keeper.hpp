@@ -27,6 +27,9 @@ class constraint_keeper {
     // to it. Adds them again, or suspends those that no longer fit.
     database_result<void> force(table_feed& feed, const database_error& refused,
                                 const evolution_attempt& attempt);
+    // If the change is refused, suspends the source's foreign keys to the feed's table and its
+    // parents, and repeats it.
+    refusal without_keys_to(table_feed& feed, const std::function<refusal()>& change);
     // Before the next row: changes a nondeterministic collation of the key that the source has
     // left.
     refusal separate_keys(table_feed& feed);

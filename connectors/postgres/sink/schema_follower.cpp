@@ -81,8 +81,7 @@ database_result<void> schema_follower::define(table_feed& feed, const weir_recor
     if (is_changed) {
         auto done = tables_.flush_all();
         if (done) done = follow_rename(feed, *outline, origin);
-        if (done && is_followed(feed))
-            done = as_obstacle(tree_.leave_former(feed.table->name, {*feed.outline, *outline}));
+        if (done && is_followed(feed)) done = leave_former(feed, {*feed.outline, *outline});
         if (done) done = detach_siblings(*outline);
         // The definition of a relative may have altered the table.
         if (done && feed.table->writer) done = tables_.reload(*feed.table);
@@ -120,6 +119,14 @@ database_result<void> schema_follower::define(table_feed& feed, const weir_recor
     const auto refused = place(feed, false);
     if (!refused) return std::unexpected(refused.error());
     return {};
+}
+
+database_result<void> schema_follower::leave_former(table_feed& feed,
+                                                    const outline_change& change) {
+    if (change.before.parents == change.now.parents) return {};
+    if (auto done = tables_.refresh(*feed.table); !done) return done;
+    const auto leave = [&] { return tree_.leave_former(feed.table->name, change); };
+    return as_obstacle(constraints_.without_keys_to(feed, leave));
 }
 
 void schema_follower::note_numbers(table_feed& feed) {
@@ -259,8 +266,7 @@ database_result<void> schema_follower::detach_siblings(const table_outline& outl
         if (auto found = tables_.find_note(*each); !found) return found;
         if (!is_followed(*each)) continue;
         auto done = redefine(*each, with_fewer_parents(each->stored.definition, kept->second));
-        if (done)
-            done = as_obstacle(tree_.leave_former(each->table->name, {before, *each->outline}));
+        if (done) done = leave_former(*each, {before, *each->outline});
         if (done) done = constraints_.parents().release(before);
         if (done) done = tables_.reload(*each->table);
         if (!done) return done;

@@ -29,6 +29,7 @@ class schema_follower {
     // Replaces the stored definition of a table that the definition of a relative has changed.
     database_result<void> redefine(table_feed& feed, std::string definition);
     database_result<void> detach_siblings(const table_outline& outline);
+    database_result<void> leave_former(table_feed& feed, const outline_change& change);
     void note_numbers(table_feed& feed);
     void check_lost_columns(table_feed& feed, const table_outline& outline);
     database_result<void> drop_expressions(table_feed& feed, const table_outline& outline);

@@ -265,8 +265,18 @@ refusal table_tree::attach(const target_table& child, const target_table& parent
                            const std::string& bound, const table_outline* fitted) {
     const auto sql = link_statement(child.name, parent.name, bound);
     if (!options_.alters_tables()) return "schema.evolution does not allow it; run: " + sql + ";";
-    const auto columns = fitted == nullptr ? "" : column_statements(child, parent, *fitted);
-    return try_change(database_, columns + sql, host_);
+    if (fitted == nullptr) return try_change(database_, sql, host_);
+    // A link needs the parent's checks too.
+    const auto checks = database_.session().query_row(
+        "SELECT string_agg(format('ALTER TABLE %s ADD CONSTRAINT %I %s; ', $1::oid::regclass, "
+        "conname, pg_get_constraintdef(oid)), '') AS sql FROM pg_constraint WHERE conrelid = "
+        "$2::oid "
+        "AND contype = 'c' AND NOT connoinherit AND conname NOT IN (SELECT conname FROM "
+        "pg_constraint WHERE conrelid = $1::oid)",
+        {std::to_string(child.id), std::to_string(parent.id)});
+    if (!checks) return std::unexpected(checks.error());
+    const auto added = parent.is_partitioned ? checks->string("sql") : "";
+    return try_change(database_, column_statements(child, parent, *fitted) + added + sql, host_);
 }
 
 database_result<void> table_tree::place_below(const target_name& child,

@@ -32,7 +32,8 @@ class table_tree {
         std::string obstacle = {};        // why a parent lacks the table's rows
         bool has_changed = false;
     };
-    // `fits_columns`: adds the columns that only one of the two tables has to the other.
+    // `fits_columns`: adds the columns that only one of the two tables has to the other, and a
+    // partitioned table's checks to the partition.
     database_result<placement> place(const target_name& table, const table_outline& outline,
                                      bool fits_columns);
     // Does nothing if the table is no partition.
