@@ -371,6 +371,26 @@ def a_parent_is_dropped_with_the_keys_to_it(sync):
 
 
 @full_scenario
+def a_new_partition_shows_a_change_before_its_siblings(sync):
+    sync.source(EVENTS + ROWS + "alter table events add n int default 1")
+    sync.start(MIRROR).streaming()
+    follow(sync, f"""alter table events drop v, add v text default 'old';
+        create table events_3 partition of events {THIRD}
+        insert into events values (20, 20, 2, 'new')""", """alter table events alter n type text;
+        create table events_0 partition of events for values from (30) to (40);
+        insert into events values (30, 30, 'text', 'new')""")
+    assert not sync.weir.trace("copy")
+
+
+@full_scenario
+def an_ordinary_table_replaces_a_partitioned_one(sync):
+    sync.source(EVENTS + ROWS)
+    sync.start(MIRROR).streaming()
+    follow(sync, """alter table events rename to former; create table events(id int primary key);
+        insert into events select id from former; drop table events_1""")
+
+
+@full_scenario
 def a_parent_that_only_the_target_has_is_reported(sync):
     sync.source(EVENTS + ROWS)
     sync.start(MIRROR).streaming()

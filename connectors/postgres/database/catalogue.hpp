@@ -14,6 +14,7 @@
 #include "connectors/postgres/database/session.hpp"
 #include "connectors/postgres/model/lsn.hpp"
 #include "connectors/postgres/model/relation.hpp"
+#include "connectors/postgres/model/table_layout.hpp"
 
 namespace weir::connectors::postgres {
 
@@ -261,6 +262,7 @@ database_result<std::vector<table_facts>> read_tables(sql_session& on,
 struct partition_place {
     std::vector<oid> parents;  // the nearest first
     std::uint32_t link = 0;    // see table_facts
+    numbered_columns columns = {};
 };
 // Leaves out the tables that are gone.
 database_result<std::map<oid, partition_place>> read_places(sql_session& on,

@@ -382,7 +382,8 @@ database_result<std::map<oid, partition_place>> read_places(sql_session& on,
     const auto ids = base::join(tables, ",", [](oid each) { return std::to_string(each); });
     const auto got = on.query(
         "SELECT c.oid, ARRAY(SELECT relid::oid FROM pg_partition_ancestors(c.oid) WHERE relid <> "
-        "c.oid) AS parents, " +
+        "c.oid) AS parents, ARRAY(SELECT attnum || ' ' || attname FROM pg_attribute WHERE attrelid "
+        "= c.oid AND attnum > 0 AND NOT attisdropped) AS columns, " +
             string(link_column) + "FROM pg_class c WHERE c.oid = ANY ($1::oid[])",
         {"{" + ids + "}"});
     if (!got) return std::unexpected(got.error());
@@ -391,6 +392,9 @@ database_result<std::map<oid, partition_place>> read_places(sql_session& on,
         auto& place = out[row.number<oid>("oid")] = {{}, row.number<std::uint32_t>("link")};
         for (const auto& each : row.array("parents"))
             place.parents.push_back(number_from<oid>(each));
+        for (const auto& each : row.array("columns"))
+            place.columns.push_back(
+                {each.substr(each.find(' ') + 1), number_from<std::int16_t>(each)});
     }
     return out;
 }

@@ -77,6 +77,7 @@ struct table_outline {
     // The OIDs of former siblings, each with the number of parents that it has kept.
     std::map<std::int64_t, std::size_t> detached = {};
     bool repairs_siblings = false;  // a back-fill of all partitions follows
+    bool awaits_siblings = false;   // it must not be attached before their next definitions
 
     const outline_column* find(std::string_view name) const;
     bool has_primary_key() const {

@@ -63,6 +63,11 @@ bool schema_follower::is_followed(const table_feed& feed) const {
            !tables_.is_shared(feed);
 }
 
+// Only a sink that drops and renames columns would apply its siblings' changes to it.
+bool schema_follower::awaits_siblings(const table_feed& feed) const {
+    return feed.outline->awaits_siblings && options_.follows_columns();
+}
+
 database_result<void> schema_follower::define(table_feed& feed, const weir_record& record) {
     const auto event = base::json::value::parse(
         connect::data::text(connect::data::row_form(record.value).bytes()));
@@ -80,6 +85,7 @@ database_result<void> schema_follower::define(table_feed& feed, const weir_recor
     has_work_ |= feed.is_replaying;
     if (is_changed) {
         auto done = tables_.flush_all();
+        if (done) done = drop_namesake(feed, *outline);
         if (done) done = follow_rename(feed, *outline, origin);
         if (done && is_followed(feed)) done = leave_former(feed, {*feed.outline, *outline});
         if (done) done = detach_siblings(*outline);
@@ -116,7 +122,7 @@ database_result<void> schema_follower::define(table_feed& feed, const weir_recor
     if (auto done = follow_relatives(feed, *shared); !done) return done;
     if (!is_followed(feed)) return {};
     if (auto done = as_obstacle(constraints_.separate_keys(feed)); !done) return done;
-    const auto refused = place(feed, false);
+    const auto refused = awaits_siblings(feed) ? "" : place(feed, false);
     if (!refused) return std::unexpected(refused.error());
     return {};
 }
@@ -258,20 +264,57 @@ database_result<void> schema_follower::detach_siblings(const table_outline& outl
     const auto& root = outline.parents->back();
     for (auto* each : tables_.all_feeds()) {
         if (!each->outline || !is_partition(*each->outline)) continue;
-        const auto before = *each->outline;
-        const auto kept = outline.detached.find(before.id);
+        const auto kept = outline.detached.find(each->outline->id);
         if (kept == outline.detached.end() ||
-            std::ranges::count(*before.parents, root.id, &outline_parent::id) == 0)
+            std::ranges::count(*each->outline->parents, root.id, &outline_parent::id) == 0)
             continue;
-        if (auto found = tables_.find_note(*each); !found) return found;
-        if (!is_followed(*each)) continue;
-        auto done = redefine(*each, with_fewer_parents(each->stored.definition, kept->second));
-        if (done) done = leave_former(*each, {before, *each->outline});
-        if (done) done = constraints_.parents().release(before);
-        if (done) done = tables_.reload(*each->table);
-        if (!done) return done;
+        if (auto done = keep_parents(*each, kept->second); !done) return done;
     }
     return {};
+}
+
+database_result<void> schema_follower::keep_parents(table_feed& feed, std::size_t count) {
+    auto done = tables_.find_note(feed);
+    if (!done || !is_followed(feed)) return done;
+    const auto before = *feed.outline;
+    done = redefine(feed, with_fewer_parents(feed.stored.definition, count));
+    if (done) done = leave_former(feed, {before, *feed.outline});
+    if (done) done = constraints_.parents().release(before);
+    return done ? tables_.reload(*feed.table) : done;
+}
+
+// The source has given the name of a partitioned table to this table, whose rows would otherwise go
+// to the former partitions. Their own definitions or removals follow later.
+database_result<void> schema_follower::drop_namesake(table_feed& feed,
+                                                     const table_outline& outline) {
+    if (!options_.follows_columns() || !options_.names_parents() || !outline.is_exact) return {};
+    if (!feed.table->writer || !feed.table->writer->table().is_partitioned) return {};
+    const auto is_namesake = [&](const outline_parent& each) {
+        return each.id != outline.id && each.name == feed.stored.source &&
+               !each.partitioning.empty();
+    };
+    bool is_replaced = std::ranges::count(dropped_parents_, feed.table->name) > 0;
+    for (auto* each : tables_.all_feeds()) {
+        if (!each->outline || !is_partition(*each->outline)) continue;
+        const auto& parents = *each->outline->parents;
+        const auto parent = std::ranges::find_if(parents, is_namesake);
+        if (parent == parents.end()) continue;
+        is_replaced = true;
+        if (!options_.mirrors()) break;
+        if (auto done = keep_parents(*each, static_cast<std::size_t>(parent - parents.begin()));
+            !done)
+            return done;
+    }
+    if (!is_replaced) return {};
+    const auto family = tree_.family_of(feed.table->name.quoted());
+    if (!family) return std::unexpected(family.error());
+    // A partition that is left may be the user's.
+    if (family->size() > 1 || !options_.mirrors())
+        return obstacle("the source has replaced the partitioned table " +
+                        feed.stored.source.text() + " by an ordinary one; rename or drop " +
+                        feed.table->name.text());
+    auto done = as_obstacle(tree_.drop(feed.table->writer->table()));
+    return done ? tables_.reload(*feed.table) : done;
 }
 
 // The table is dropped only at the cut, because a later definition may bring the name back.
@@ -405,6 +448,10 @@ database_result<void> schema_follower::settle_tables(const std::vector<table_fee
         for (auto* each : feeds) {
             if (each->is_placed || !is_followed(*each)) continue;
             if (each->noted->note.removed.empty() == removes) continue;
+            if (!removes && awaits_siblings(*each)) {
+                unsettled_.insert(each->stored.topic);
+                continue;
+            }
             const auto refused = removes ? remove(*each) : place(*each, true);
             if (!refused) return std::unexpected(refused.error());
             each->is_placed = refused->empty();

@@ -30,6 +30,10 @@ class schema_follower {
     database_result<void> redefine(table_feed& feed, std::string definition);
     database_result<void> detach_siblings(const table_outline& outline);
     database_result<void> leave_former(table_feed& feed, const outline_change& change);
+    // Detaches the table from all but its nearest `count` parents.
+    database_result<void> keep_parents(table_feed& feed, std::size_t count);
+    database_result<void> drop_namesake(table_feed& feed, const table_outline& outline);
+    bool awaits_siblings(const table_feed& feed) const;
     void note_numbers(table_feed& feed);
     void check_lost_columns(table_feed& feed, const table_outline& outline);
     database_result<void> drop_expressions(table_feed& feed, const table_outline& outline);

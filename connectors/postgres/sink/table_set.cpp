@@ -194,7 +194,8 @@ database_result<void> table_set::refuse_loop(const table_feed& feed, const weir_
 
 // Nothing unless the outline is of a partition whose parent is partitioned in the target too.
 database_result<std::optional<target_table>> table_set::parent_for(const table_outline& outline) {
-    if (outline.bound.empty()) return std::nullopt;
+    if (outline.bound.empty() || (outline.awaits_siblings && options_.follows_columns()))
+        return std::nullopt;
     const auto name = options_.target_of({"", outline.parent.schema, outline.parent.table});
     auto found = read_target_table(database_.session(), name);
     if (found && *found && !(*found)->is_partitioned) return std::nullopt;

@@ -4,6 +4,7 @@
 
 #include "base/text/ascii.hpp"
 #include "base/text/lists.hpp"
+#include "connectors/postgres/database/table_parts.hpp"
 #include "connectors/postgres/sink/part_sql.hpp"
 
 namespace weir::connectors::postgres {
@@ -34,6 +35,7 @@ std::string column_statements(const target_table& child, const target_table& par
     };
     for (const auto& each : parent.columns) {
         const auto index = child.index_of(each.name);
+        if (!index && each.is_generated && parent.is_partitioned) continue;
         if (!index) add(child, each);
         if (each.is_required && !(index && child.columns[*index].is_required))
             out += alter_table(child.name) + "ALTER COLUMN " + each.quoted + " SET NOT NULL; ";
@@ -266,17 +268,19 @@ refusal table_tree::attach(const target_table& child, const target_table& parent
     const auto sql = link_statement(child.name, parent.name, bound);
     if (!options_.alters_tables()) return "schema.evolution does not allow it; run: " + sql + ";";
     if (fitted == nullptr) return try_change(database_, sql, host_);
-    // A link needs the parent's checks too.
-    const auto checks = database_.session().query_row(
-        "SELECT string_agg(format('ALTER TABLE %s ADD CONSTRAINT %I %s; ', $1::oid::regclass, "
-        "conname, pg_get_constraintdef(oid)), '') AS sql FROM pg_constraint WHERE conrelid = "
-        "$2::oid "
-        "AND contype = 'c' AND NOT connoinherit AND conname NOT IN (SELECT conname FROM "
-        "pg_constraint WHERE conrelid = $1::oid)",
-        {std::to_string(child.id), std::to_string(parent.id)});
-    if (!checks) return std::unexpected(checks.error());
-    const auto added = parent.is_partitioned ? checks->string("sql") : "";
-    return try_change(database_, column_statements(child, parent, *fitted) + added + sql, host_);
+    auto parts = read_table_parts(database_.session(), {child.id, parent.id});
+    if (!parts) return std::unexpected(parts.error());
+    auto changes = column_statements(child, parent, *fitted);
+    for (const auto& each : (*parts)[parent.id]) {
+        const bool is_needed =
+            each.kind == part_kind::generated
+                ? !child.index_of(each.name)
+                : each.kind == part_kind::check && !part_named((*parts)[child.id], each.name);
+        if (!is_needed || !parent.is_partitioned) continue;
+        changes +=
+            add_statement(each, child.name.quoted()) + (each.is_required ? " NOT NULL; " : "; ");
+    }
+    return try_change(database_, changes + sql, host_);
 }
 
 database_result<void> table_tree::place_below(const target_name& child,

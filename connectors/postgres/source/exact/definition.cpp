@@ -345,6 +345,7 @@ std::string definition_json(const table_definition& definition, name_adjustment 
         detached.push_back(value::object({{"oid", each.id}, {"parents", each.parents_kept}}));
     if (!definition.detached.empty()) out.set("detached", std::move(detached));
     if (definition.repairs_siblings) out.set("repairs_siblings", true);
+    if (definition.awaits_siblings) out.set("awaits_siblings", true);
     return base::to_valid_utf8(out.dump());
 }
 

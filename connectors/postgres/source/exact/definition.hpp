@@ -49,6 +49,7 @@ struct table_definition {
     // Its former siblings, to which a change of its columns does not apply.
     std::vector<detached_table> detached = {};
     bool repairs_siblings = false;  // a back-fill of all partitions follows
+    bool awaits_siblings = false;   // it must not be attached before their next definitions
 };
 
 struct definition_input {

@@ -11,6 +11,7 @@
 #include "connectors/postgres/source/events/event_writer.hpp"
 #include "connectors/postgres/source/exact/definition.hpp"
 #include "connectors/postgres/source/exact/keyless_pass.hpp"
+#include "connectors/postgres/source/exact/partition_family.hpp"
 #include "connectors/postgres/source/open_stream.hpp"
 
 namespace weir::connectors::postgres {
@@ -96,10 +97,8 @@ class exact_events {
     void define_streamed(const relation& table, const change_place& place);
     bool define_if_current(const table_facts& table, const change_place& place);
     void repair(const relation& table, const table_definition& next, const change_place& place);
-    std::map<oid, relation> siblings_of(const table_definition& partition) const;
-    bool owe_siblings(const table_definition& partition);
-    std::vector<detached_table> find_detached(const table_definition& partition);
-    void prepare_family(const relation& table, table_definition& next, const change_place& place);
+    bool owe_siblings(const partition_family& family);
+    void describe_family(const relation& table, table_definition& next, const change_place& place);
     void adopt(const relation& table, table_definition next, const change_place& place);
     void write_definition(const relation& table, const change_place& place, bool repeats);
     void write_event(const relation& table, const std::string& json, const change_place& place);

@@ -33,17 +33,6 @@ std::string origin_of(const opened_stream& opened) {
                         to_text(opened.at.slot_begin));
 }
 
-const table_facts::ancestor* partition_root(const table_definition& table) {
-    const bool has_parents = table.parents && !table.parents->empty();
-    return has_parents && !table.parents->back().partitioning.empty() ? &table.parents->back()
-                                                                      : nullptr;
-}
-
-// Whether the partition was detached after the layout was taken, even if it is attached again.
-bool has_left(const table_layout& layout, std::uint32_t link) {
-    return layout.link != 0 && layout.link != link;
-}
-
 struct former_place {
     const std::vector<oid>& parents;
     bool via_root = false;
@@ -235,84 +224,56 @@ void exact_events::repair(const relation& table, const table_definition& next,
     owe(table, reason);
 }
 
-// The other tables that were last defined below the partition's root.
-std::map<oid, relation> exact_events::siblings_of(const table_definition& partition) const {
-    std::map<oid, relation> out;
-    const auto* root = partition_root(partition);
-    if (root == nullptr) return out;
-    for (const auto& [name, state] : tables_) {
-        const auto& layout = state.layout;
-        if (layout.id != partition.id && !layout.schema.empty() &&
-            std::ranges::count(layout.parents, root->id) > 0)
-            out[layout.id] = relation_named(name, layout);
-    }
-    return out;
-}
-
 // A sink changes the columns of all partitions at once, and may take one column for another.
-bool exact_events::owe_siblings(const table_definition& partition) {
-    const auto siblings = siblings_of(partition);
-    const auto can_read = [&](const auto& each) { return can_back_fill(each.second); };
-    if (siblings.empty() || !std::ranges::all_of(siblings, can_read)) return false;
-    for (const auto& [id, each] : siblings)
-        owe(each, "has a sibling whose columns are uncertain");
-    return true;
-}
-
-// Their own definitions follow only with their next row, or the next survey.
-std::vector<detached_table> exact_events::find_detached(const table_definition& partition) {
-    auto siblings = siblings_of(partition);
-    table_layout own;
-    adopt_layout(own, partition);
-    // The first definition with these columns has listed them.
-    const auto has_columns = [&](const auto& each) {
-        const auto& layout = state_of(each.second).layout;
-        return layout.types == own.types && layout.columns == own.columns;
-    };
-    if (siblings.empty() || failure_ || std::ranges::any_of(siblings, has_columns)) return {};
-    std::vector<oid> ids;
-    for (const auto& [id, each] : siblings)
-        ids.push_back(id);
-    const auto places = read_places(*with_.opened.catalogue, ids);
-    if (!places) failure_ = places.error();
-    std::vector<detached_table> out;
-    for (const auto& [id, now] : places.value_or(std::map<oid, partition_place>())) {
-        auto& layout = state_of(siblings[id]).layout;
-        const bool is_below = std::ranges::count(now.parents, partition_root(partition)->id) > 0;
-        if (is_below && !has_left(layout, now.link)) continue;
-        const auto kept = is_below ? layout.parents.begin()
-                                   : std::ranges::mismatch(layout.parents, now.parents).in1;
-        layout.parents.erase(kept, layout.parents.end());
-        // It needs a definition even if it is attached again before then.
-        layout.checksum.clear();
-        changed_.insert(layout_name(siblings[id]));
-        out.push_back({id, layout.parents.size()});
+bool exact_events::owe_siblings(const partition_family& family) {
+    std::vector<relation> tables;
+    for (const auto& [id, each] : family.siblings()) {
+        if (!can_back_fill(tables.emplace_back(relation_named(*each.name, *each.layout))))
+            return false;
     }
-    return out;
+    for (const auto& each : tables)
+        owe(each, "has a sibling whose columns are uncertain");
+    return !tables.empty();
 }
 
-// A partition that was detached meanwhile may have been altered by itself. It then gets a
-// definition without parents first.
-void exact_events::prepare_family(const relation& table, table_definition& next,
-                                  const change_place& place) {
+// See README.md, "Partitions".
+void exact_events::describe_family(const relation& table, table_definition& next,
+                                   const change_place& place) {
+    const auto* root = partition_root(next);
+    if (root == nullptr || failure_ || place.snapshot == snapshot_marker::yes) return;
     const auto& before = state_of(table).layout;
-    if (partition_root(next) == nullptr || place.snapshot == snapshot_marker::yes) return;
-    if (before.id == next.id && has_left(before, next.link)) {
+    const bool is_altered = changes_layout(before, next);
+    bool joins = before.id != next.id || std::ranges::count(before.parents, root->id) == 0;
+    if (!joins && !is_altered) return;
+    if (is_altered && before.id == next.id && has_left(before, next.link)) {
         auto alone = next;
         alone.parent = {};
         alone.parents->clear();
         write_event(table, definition_json(alone, with_.settings.events.field_names), place);
+        joins = true;
+    }
+    partition_family family(next, *with_.opened.catalogue);
+    for (auto& [name, state] : tables_)
+        family.add(name, state.layout);
+    if (joins) {
+        const auto is_behind = family.is_behind();
+        if (!is_behind) failure_ = is_behind.error();
+        next.awaits_siblings = is_behind == true;
         return;
     }
-    next.detached = find_detached(next);
-    next.repairs_siblings = !next.is_certain && before.id != 0 && owe_siblings(next);
+    auto detached = family.find_detached();
+    if (!detached) failure_ = detached.error();
+    next.detached = std::move(detached).value_or(std::vector<detached_table>());
+    for (const auto& each : next.detached)
+        changed_.insert(*family.siblings().at(each.id).name);
+    next.repairs_siblings = !next.is_certain && owe_siblings(family);
 }
 
 void exact_events::adopt(const relation& table, table_definition next, const change_place& place) {
     auto& state = state_of(table);
     next.is_collation_ahead = has_collation_ahead(state.definition, next);
+    describe_family(table, next, place);
     if (changes_layout(state.layout, next)) {
-        prepare_family(table, next, place);
         ++state.epoch;
         if (&state == passing_) pass_.abandon();
     }
@@ -325,6 +286,7 @@ void exact_events::adopt(const relation& table, table_definition next, const cha
     if (next.parents) state.layout.parents.clear();
     for (const auto& each : next.parents.value_or(std::vector<table_facts::ancestor>()))
         state.layout.parents.push_back(each.id);
+    if (next.awaits_siblings) state.layout.parents.clear();
     // A sink follows a rename, so it needs a definition when the table gets its old name back.
     const auto former = std::exchange(names_[table.id], layout_name(table));
     if (!former.empty() && former != layout_name(table)) {
@@ -397,8 +359,18 @@ void exact_events::catch_up(const change_place& place) {
     std::vector<oid> ids(tables.size());
     std::ranges::transform(tables, ids.begin(), [](const auto* each) { return each->of.id; });
     refresh_parts(ids);
-    // A table that was altered again is left to the next survey.
-    for (const auto* each : tables)
+    // New partitions come after their siblings. A table that was altered again is left to the next
+    // survey.
+    std::vector<const table_facts*> joining;
+    for (const auto* each : tables) {
+        const auto& layout = state_of(each->of).layout;
+        if (each->is_leaf &&
+            (layout.link != each->link || layout.id != each->of.id || layout.parents.empty()))
+            joining.push_back(each);
+        else
+            (void)define_if_current(*each, place);
+    }
+    for (const auto* each : joining)
         (void)define_if_current(*each, place);
     write_removals(place);
 }

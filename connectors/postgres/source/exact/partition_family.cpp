@@ -1,0 +1,87 @@
+#include "connectors/postgres/source/exact/partition_family.hpp"
+
+#include <algorithm>
+#include <ranges>
+
+#include "connectors/postgres/source/exact/column_numbers.hpp"
+
+namespace weir::connectors::postgres {
+namespace {
+
+// Limits the work for each of many new partitions. A wrong answer only delays one.
+constexpr std::size_t compared_siblings_max = 8;
+
+}  // namespace
+
+const table_facts::ancestor* partition_root(const table_definition& table) {
+    if (!table.parents || table.parents->empty()) return nullptr;
+    return table.parents->back().partitioning.empty() ? nullptr : &table.parents->back();
+}
+
+bool has_left(const table_layout& layout, std::uint32_t link) {
+    return layout.link != 0 && layout.link != link;
+}
+
+partition_family::partition_family(const table_definition& partition, sql_session& catalogue)
+    : partition_(partition), catalogue_(catalogue), root_(partition_root(partition)->id) {
+    adopt_layout(own_, partition);
+}
+
+void partition_family::add(const std::string& name, table_layout& layout) {
+    if (layout.id != own_.id && !layout.schema.empty() &&
+        std::ranges::count(layout.parents, root_) > 0)
+        siblings_[layout.id] = {&name, &layout};
+}
+
+database_result<std::vector<detached_table>> partition_family::find_detached() {
+    std::vector<detached_table> out;
+    std::vector<oid> ids;
+    for (const auto& [id, each] : siblings_) {
+        // The first definition with these columns has listed them.
+        if (each.layout->types == own_.types && each.layout->columns == own_.columns) return out;
+        ids.push_back(id);
+    }
+    if (ids.empty()) return out;
+    const auto places = read_places(catalogue_, ids);
+    if (!places) return std::unexpected(places.error());
+    for (const auto& [id, now] : *places) {
+        auto& layout = *siblings_[id].layout;
+        auto& parents = layout.parents;
+        const bool is_below = std::ranges::count(now.parents, root_) > 0;
+        if (is_below && !has_left(layout, now.link)) continue;
+        parents.erase(is_below ? parents.begin() : std::ranges::mismatch(parents, now.parents).in1,
+                      parents.end());
+        // It needs a definition even if it is attached again before then.
+        layout.checksum.clear();
+        out.push_back({id, parents.size()});
+    }
+    return out;
+}
+
+database_result<bool> partition_family::is_behind() const {
+    std::vector<oid> ids;
+    // The newest are the least likely to be gone.
+    for (const auto& [id, each] : std::views::reverse(siblings_)) {
+        const bool has_columns = each.layout->types == own_.types &&
+                                 std::ranges::equal(each.layout->columns, own_.columns, {},
+                                                    &numbered_column::name, &numbered_column::name);
+        // After a survey, the order of the columns may be all that differs.
+        if ((has_columns || !partition_.is_streamed) && ids.size() < compared_siblings_max)
+            ids.push_back(id);
+    }
+    if (ids.empty()) return !siblings_.empty();
+    const auto places = read_places(catalogue_, ids);
+    if (!places) return std::unexpected(places.error());
+    bool is_any_below = false;
+    for (const auto& [id, now] : *places) {
+        if (std::ranges::count(now.parents, root_) == 0) continue;
+        is_any_below = true;
+        const auto is_alive = [&](const numbered_column& each) {
+            return number_of_column(now.columns, each.name) == each.number;
+        };
+        if (std::ranges::all_of(siblings_.at(id).layout->columns, is_alive)) return false;
+    }
+    return is_any_below || partition_.is_streamed;
+}
+
+}  // namespace weir::connectors::postgres
