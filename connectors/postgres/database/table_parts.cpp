@@ -76,4 +76,10 @@ database_result<parts_by_table> read_table_parts(sql_session& on, const std::vec
     return out;
 }
 
+database_result<std::vector<table_part>> read_parts(sql_session& on, oid table) {
+    auto found = read_table_parts(on, {table});
+    if (!found) return std::unexpected(found.error());
+    return std::move((*found)[table]);
+}
+
 }  // namespace weir::connectors::postgres

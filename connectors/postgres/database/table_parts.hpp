@@ -14,4 +14,6 @@ using parts_by_table = std::map<oid, std::vector<table_part>>;
 // The result has an entry for each table. Its parts are sorted by kind and name.
 database_result<parts_by_table> read_table_parts(sql_session& on, const std::vector<oid>& tables);
 
+database_result<std::vector<table_part>> read_parts(sql_session& on, oid table);
+
 }  // namespace weir::connectors::postgres

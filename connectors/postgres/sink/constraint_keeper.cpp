@@ -18,11 +18,6 @@ constexpr auto primary_key_entry = "PRIMARY KEY";
 // There, it precedes the table that gets a part as the source defines it.
 constexpr std::string_view owner_prefix = "ON ";
 
-// A rename of a column changes a part's SQL, and a change of its type the OID.
-bool is_same_part(const known_part& before, const table_part* now) {
-    return now != nullptr && (now->id == before.id || base::java_hash(now->sql) == before.checksum);
-}
-
 // A message may be in any language, and its detail has the row's values.
 const table_part* violated_part(const std::vector<table_part>& parts,
                                 const database_error& violation) {
@@ -50,12 +45,6 @@ bool may_prevent_change(const table_part& part) {
     return part.kind != part_kind::unique && (part.kind != part_kind::unique_index || !is_plain);
 }
 
-// A foreign key must wait for the commit, unless the sink's writes do not check it.
-bool can_be_written_with(const table_part& part, const sink_options& options) {
-    if (part.kind != part_kind::foreign_key || options.skips_triggers) return true;
-    return part.sql.contains(" DEFERRABLE") && !part.sql.contains(" ON ");
-}
-
 }  // namespace
 
 void constraint_keeper::note_parts(table_feed& feed) {
@@ -69,24 +58,6 @@ void constraint_keeper::note_parts(table_feed& feed) {
         if (feed.noted->note.parts.try_emplace(each.label(), known).second)
             tables_.notes().note_change(*feed.noted);
     }
-}
-
-database_result<std::vector<table_part>> constraint_keeper::parts_of(const target_table& table) {
-    auto found = read_table_parts(database_.session(), {table.id});
-    if (!found) return std::unexpected(found.error());
-    return std::move((*found)[table.id]);
-}
-
-constraint_keeper::part_statements constraint_keeper::statements_of(const target_table& table,
-                                                                    table_part part) {
-    if (part.kind == part_kind::generated) {
-        const auto& column = table.columns[*table.index_of(part.name)];
-        return {"ALTER TABLE " + table.owner_of(column) + " DROP COLUMN " + column.quoted, ""};
-    }
-    const auto owner =
-        part.origin ? target_name{part.origin->schema, part.origin->table} : table.name;
-    if (part.origin) part.name = part.origin->name;
-    return {drop_statement(part, owner), add_statement(part, owner.quoted()), owner.quoted()};
 }
 
 database_result<bool> constraint_keeper::suspend_part(table_feed& feed, const std::string& name,
@@ -107,7 +78,7 @@ void constraint_keeper::note_suspended(table_feed& feed, const std::string& name
 // A partition's own NOT NULL must not take those of its siblings with it.
 refusal constraint_keeper::allow_null(const target_table& table, const target_column& column) {
     const auto change = " ALTER COLUMN " + column.quoted + " DROP NOT NULL";
-    auto refused = try_change(database_, "ALTER TABLE " + table.reference + change, host_);
+    auto refused = try_change(database_, table, "ALTER TABLE " + table.reference + change, host_);
     if (!refused || refused->empty() || column.owner.empty()) return refused;
     return try_change(database_, "ALTER TABLE " + column.owner + change, host_);
 }
@@ -187,7 +158,7 @@ database_result<bool> constraint_keeper::suspend(table_feed& feed,
     const bool may_be_newer = feed.is_replaying && !tables_.tolerates();
     if (violation.sqlstate == "23502") return suspend_not_null(feed, may_be_newer);
     const auto& table = feed.table->writer->table();
-    const auto parts = parts_of(table);
+    const auto parts = read_parts(database_.session(), table.id);
     if (!parts) return std::unexpected(parts.error());
     const auto* part = violated_part(*parts, violation);
     if (part == nullptr) return suspend_primary_key(feed, violation);
@@ -228,7 +199,7 @@ database_result<bool> constraint_keeper::suspend_inherited(const table_part& par
 database_result<void> constraint_keeper::drop_known(table_feed& feed, const target_table& table,
                                                     const part_filter& is_wanted,
                                                     std::vector<dropped_part>& into) {
-    auto parts = parts_of(table);
+    auto parts = read_parts(database_.session(), table.id);
     if (!parts) return std::unexpected(parts.error());
     // Foreign keys come last among the parts, and must go before the indexes that they need.
     for (const auto& each : std::views::reverse(*parts)) {
@@ -326,7 +297,7 @@ refusal constraint_keeper::add_primary_key(table_feed& feed, const table_outline
     const bool is_inherited = !table.root.empty() && outline.parents && !outline.parents->empty() &&
                               !outline.parents->back().key.empty();
     feed.table->is_outdated = true;
-    return try_change(database_,
+    return try_change(database_, table,
                       "ALTER TABLE " + (is_inherited ? table.root : table.reference) + " ADD " +
                           (name.empty() ? "" : "CONSTRAINT " + connection::identifier(name) + " ") +
                           "PRIMARY KEY (" + quoted_list(outline.primary_key.value_or(outline.key)) +
@@ -385,290 +356,6 @@ refusal constraint_keeper::restore(table_feed& feed, bool is_loading) {
         note.suspended.erase(name);
         tables_.notes().note_change(*feed.noted);
     }
-    return out;
-}
-
-// Without CASCADE, because what depends on the part may be the user's.
-refusal constraint_keeper::drop_or_rename(table_feed& feed, const table_part& own,
-                                          std::uint32_t source_id) {
-    const auto& table = feed.table->writer->table();
-    const auto& parts = *feed.outline->parts;
-    const auto renamed = std::ranges::find(parts, source_id, &table_part::id);
-    if (renamed != parts.end() && renamed->name == own.name && is_validated(own, *renamed))
-        return try_change(database_,
-                          "ALTER TABLE " + table.name.quoted() + " VALIDATE CONSTRAINT " +
-                              connection::identifier(own.name),
-                          host_);
-    if (renamed != parts.end() && renamed->name != own.name) {
-        auto refused =
-            try_change(database_, rename_statement(own, table.name, renamed->name), host_);
-        if (!refused || refused->empty()) return refused;
-    }
-    return try_change(database_, statements_of(table, own).drop, host_);
-}
-
-// The target's part follows a rename or a new type of its column by itself.
-refusal constraint_keeper::drop_outdated(table_feed& feed) {
-    const auto stored = parts_of(feed.table->writer->table());
-    if (!stored) return std::unexpected(stored.error());
-    auto& known = feed.noted->note.parts;
-    for (const auto& [name, before] : std::map(known)) {
-        const auto* now = part_named(*feed.outline->parts, name);
-        const known_part after = {now ? now->id : 0, now ? base::java_hash(now->sql) : 0};
-        if (after.id == before.id && after.checksum == before.checksum) continue;
-        const bool stays = is_same_part(before, now);
-        // ALTER CONSTRAINT and a renamed enum label change the SQL too, and the target's does not.
-        // A new part with the same SQL may be on a new column that has taken a former one's name.
-        const bool may_differ =
-            !stays || after.id != before.id || now->kind != part_kind::generated;
-        const auto* own = may_differ ? part_named(*stored, name) : nullptr;
-        if (own != nullptr && (now == nullptr || !have_same_sql(*own, *now))) {
-            if (auto refused = drop_or_rename(feed, *own, before.id); refused != "") return refused;
-        }
-        known.erase(name);
-        if (now != nullptr) known[name] = after;
-        if (!stays) feed.noted->note.suspended.erase(name);
-        tables_.notes().note_change(*feed.noted);
-    }
-    return "";
-}
-
-// A column whose source has never had a collation keeps the one that the user has given it.
-refusal constraint_keeper::collate(table_feed& feed, bool only_keys) {
-    const auto& table = feed.table->writer->table();
-    const auto outline = as_configured(*feed.outline, options_, feed.stored.topic);
-    for (const auto& each : outline.columns) {
-        const auto index = table.index_of(each.name);
-        if (!index || !feed.noted->note.collated_columns.contains(each.number)) continue;
-        const auto& column = table.columns[*index];
-        if (without_public(column.collation) == without_public(each.collation)) continue;
-        const bool merges_keys =
-            column.is_nondeterministic && std::ranges::count(outline.key, each.name) > 0;
-        if (each.nondeterministic == nondeterminism::later || (only_keys && !merges_keys)) continue;
-        if (only_keys && each.nondeterministic == nondeterminism::now) continue;
-        const auto sql = "ALTER TABLE " + table.owner_of(column) + " ALTER COLUMN " +
-                         column.quoted + " TYPE " + column.declared_type +
-                         (each.collation.empty() ? "" : " COLLATE " + each.collation);
-        if (!options_.alters_tables())
-            return "schema.evolution does not allow it; run: " + sql + ";";
-        feed.table->is_outdated = true;
-        auto refused = options_.mirrors() ? change_without_generated(feed, sql)
-                                          : try_change(database_, sql, host_);
-        if (refused && refused->contains("partition key"))
-            *refused += " drop the partitioned table, and reset the sink";
-        if (refused != "") return refused;
-    }
-    return "";
-}
-
-refusal constraint_keeper::separate_keys(table_feed& feed) {
-    if (!feed.table->writer || feed.noted->note.collated_columns.empty()) return "";
-    auto out = collate(feed, true);
-    if (out && !out->empty())
-        out->insert(0, "table " + feed.table->name.text() +
-                           " would merge keys that the source's collation tells apart: ");
-    return out;
-}
-
-// Also drops the source's generated columns that the server names as being in the way, or changes
-// nothing. The next stage builds them again.
-refusal constraint_keeper::change_without_generated(const table_feed& feed, std::string sql) {
-    const auto& table = feed.table->writer->table();
-    for (auto columns = table.columns;;) {
-        auto refused = try_change(database_, sql, host_);
-        if (!refused || refused->empty()) return refused;
-        const auto reason = refused->substr(0, refused->find("; the sink tried"));
-        const auto named = std::ranges::find_if(columns, [&](const target_column& each) {
-            return each.is_generated && feed.noted->note.parts.contains(each.name) &&
-                   reason.contains('"' + each.name + '"');
-        });
-        if (named == columns.end()) return refused;
-        sql.insert(
-            0, "ALTER TABLE " + table.owner_of(*named) + " DROP COLUMN " + named->quoted + "; ");
-        columns.erase(named);
-    }
-}
-
-// A unique constraint that the source has dropped may have stood in for the key.
-refusal constraint_keeper::complete_columns(table_feed& feed) {
-    const auto& table = feed.table->writer->table();
-    const auto outline = as_configured(*feed.outline, options_, feed.stored.topic);
-    const bool has_primary_key = table.primary_key() != nullptr;
-    std::string sql;
-    if (!outline.key.empty() && table.is_table && !options_.keeps_history() &&
-        !table.has_index_for(outline.key))
-        sql =
-            "ALTER TABLE " + table.reference +
-            (outline.has_nullable_key || has_primary_key ? " ADD UNIQUE (" : " ADD PRIMARY KEY (") +
-            quoted_list(outline.key) + ")";
-    for (const auto& each : outline.columns) {
-        const auto index = table.index_of(each.name);
-        if (!each.is_required || !index || table.columns[*index].is_required) continue;
-        sql += sql.empty() ? "ALTER TABLE " + table.reference + " " : ", ";
-        sql += "ALTER COLUMN " + table.columns[*index].quoted + " SET NOT NULL";
-    }
-    return sql.empty() ? "" : try_change(database_, sql, host_);
-}
-
-// Until the source's indexes are built, a primary key on the records' key stands in for them.
-refusal constraint_keeper::complete_primary_key(table_feed& feed) {
-    const auto& table = feed.table->writer->table();
-    const auto outline = as_configured(*feed.outline, options_, feed.stored.topic);
-    if (!table.is_table || options_.keeps_history()) return "";
-    const auto is_on_key = [&](const unique_index& each) {
-        return std::ranges::is_permutation(each.columns, outline.key);
-    };
-    const auto* own = table.primary_key();
-    if (own == nullptr) {
-        const bool can_add = outline.primary_key || table.index_for(outline.key) != nullptr;
-        return can_add ? add_primary_key(feed, outline, "") : "";
-    }
-    if (!outline.primary_key || !is_on_key(*own) || !own->owner.empty()) return "";
-    auto sql = "ALTER TABLE " + table.reference + " DROP CONSTRAINT " +
-               connection::identifier(own->constraint);
-    if (std::ranges::count_if(table.unique_indexes, is_on_key) == 1)
-        sql += ", ADD UNIQUE (" + quoted_list(outline.key) + ")";
-    // If the target publishes the table, updates and deletes need an identity.
-    if (!outline.has_primary_key()) sql += ", REPLICA IDENTITY FULL";
-    if (auto refused = drop_unique(feed, sql); refused != "") return refused;
-    return add_primary_key(feed, outline, "");
-}
-
-refusal constraint_keeper::require_generated(const table_feed& feed) {
-    const auto& table = feed.table->writer->table();
-    for (const auto& column : table.columns) {
-        const auto* part =
-            column.is_generated ? part_named(*feed.outline->parts, column.name) : nullptr;
-        if (part == nullptr || column.is_required == part->is_required) continue;
-        const auto set =
-            "ALTER TABLE " + table.reference + " ALTER COLUMN " + column.quoted + " SET NOT NULL";
-        auto refused =
-            part->is_required ? try_change(database_, set, host_) : allow_null(table, column);
-        if (refused != "") return refused;
-    }
-    return "";
-}
-
-refusal constraint_keeper::build(table_feed& feed, const table_part& part,
-                                 const std::vector<table_part>& stored) {
-    const auto& table = feed.table->writer->table();
-    const bool is_column = part.kind == part_kind::generated;
-    const auto has_name = [&](const table_part& each) {
-        return each.name == part.name && has_index(each) == has_index(part);
-    };
-    if (std::ranges::any_of(stored, has_name) || (is_column && table.index_of(part.name)))
-        return "";
-    if (is_column && !options_.writes(feed.stored.topic, part.name)) return "";
-    if (!is_legal_name(part.name) || !is_sql_clause(part.sql))
-        return "its definition has an invalid part " + part.name;
-    // A partition gets its parts from its parent, under names that Postgres chooses.
-    for (const auto& each : table.root.empty() || is_column ? std::vector<table_part>() : stored) {
-        if (!have_same_sql(each, part) || part_named(*feed.outline->parts, each.label())) continue;
-        const auto renamed =
-            try_change(database_, rename_statement(each, table.name, part.name), host_);
-        return renamed ? "" : renamed;
-    }
-    const auto skip = [&](const std::string& reason) {
-        tables_.warn_once(part.name + " of table " + table.name.text() +
-                          " is not copied: " + reason);
-        return "";
-    };
-    if (!can_be_written_with(part, options_)) return skip("it needs triggers = \"skip\"");
-    const bool is_link = part.kind == part_kind::foreign_key;
-    if (is_link && table.name != feed.stored.source) return skip("the option table renames tables");
-    const auto owner = is_column && !table.root.empty() ? table.root : table.name.quoted();
-    auto refused = try_change(database_, add_statement(part, owner), host_);
-    if (!refused || refused->empty()) return refused;
-    for (const auto& each : feed.outline->columns) {
-        if (!table.index_of(options_.stored_name(each.name)) && part.sql.contains(each.name))
-            return skip("the sink does not write column " + each.name);
-    }
-    if (!is_link) return refused;
-    const auto target = database_.session().query_row(
-        "SELECT to_regclass(substring($1 FROM ' REFERENCES (.*?)\\(')) IS NULL AS is_missing",
-        {part.sql});
-    if (!target) return std::unexpected(target.error());
-    if (!target->is_true("is_missing")) return refused;
-    feed.awaits_table = true;
-    return skip(
-        "the target lacks the table that it refers to; it is built when that table arrives");
-}
-
-refusal constraint_keeper::check_generated(table_feed& feed) {
-    const auto& table = feed.table->writer->table();
-    for (const auto& each : feed.outline->parts.value_or(std::vector<table_part>())) {
-        const auto index = table.index_of(options_.stored_name(each.name));
-        if (each.kind != part_kind::generated || !index) continue;
-        auto& known = feed.noted->note.parts[each.name];
-        const known_part now = {each.id, base::java_hash(each.sql)};
-        const auto& column = table.columns[*index];
-        if (column.is_generated ? known.checksum == now.checksum
-                                : !options_.writes(feed.stored.topic, each.name))
-            continue;
-        const auto stored = parts_of(table);
-        if (!stored) return std::unexpected(stored.error());
-        const auto* own = part_named(*stored, column.name);
-        if (own == nullptr || !have_same_sql(*own, each))
-            return "column " + column.name + " of table " + table.name.text() +
-                   " is not computed as in the source; run: ALTER TABLE " + table.owner_of(column) +
-                   " DROP COLUMN " + column.quoted + ", ADD COLUMN " + column.quoted + " " +
-                   each.sql + ";";
-        known = now;
-        tables_.notes().note_change(*feed.noted);
-    }
-    return "";
-}
-
-refusal constraint_keeper::build_all(table_feed& feed, bool builds_links) {
-    const auto stored = parts_of(feed.table->writer->table());
-    if (!stored) return std::unexpected(stored.error());
-    auto out = builds_links ? "" : complete_columns(feed);
-    for (const auto& each : *feed.outline->parts) {
-        if (!out || builds_links != (each.kind == part_kind::foreign_key)) continue;
-        // The first refusal may be the cause of the others.
-        if (auto refused = build(feed, each, *stored); !refused || out->empty())
-            out = std::move(refused);
-    }
-    return out;
-}
-
-bool constraint_keeper::has_work(const table_feed& feed, stage at) {
-    if (!feed.outline->parts) return false;
-    const auto is_inherited = [&](const table_part& each) {
-        return each.origin && (each.kind == part_kind::foreign_key) == (at == stage::link_parents);
-    };
-    if (at == stage::build_parents &&
-        std::ranges::any_of(feed.outline->columns, &outline_column::is_required_in_root))
-        return true;
-    if (at == stage::build_parents || at == stage::link_parents)
-        return std::ranges::any_of(*feed.outline->parts, is_inherited);
-    return at != stage::collate || !feed.noted->note.collated_columns.empty();
-}
-
-refusal constraint_keeper::run_stage(table_feed& feed, stage at) {
-    switch (at) {
-        case stage::drop:
-            return drop_outdated(feed);
-        case stage::collate:
-            return collate(feed, false);
-        case stage::key:
-            if (auto refused = require_generated(feed); refused != "") return refused;
-            return complete_primary_key(feed);
-        case stage::build:
-        case stage::link:
-            return build_all(feed, at == stage::link);
-        case stage::build_parents:
-        case stage::link_parents:
-            return parents_.build(feed, at == stage::link_parents);
-    }
-    std::unreachable();
-}
-
-refusal constraint_keeper::mirror(table_feed& feed, stage at) {
-    auto out = run_stage(feed, at);
-    if (out && !out->empty())
-        out->insert(0, "table " + feed.table->name.text() + " does not have the source's " +
-                           (at == stage::collate ? "collations: " : "constraints and indexes: "));
     return out;
 }
 

@@ -1,9 +1,10 @@
-// constraint_keeper: suspends the constraints that the source's rows violate for a while, and with
-// schema.evolution = "mirror" builds the source's parts (README.md, "Parents and parts"). Blocks;
-// runs within the sink's transaction.
+// constraint_keeper: suspends the constraints that the source's rows or changes violate for a while
+// (README.md, "Parents and parts"). Blocks; runs within the sink's transaction.
 #pragma once
 
-#include "connectors/postgres/sink/parent_parts.hpp"
+#include "connectors/postgres/sink/part_sql.hpp"
+#include "connectors/postgres/sink/table_set.hpp"
+#include "connectors/postgres/sink/table_tree.hpp"
 
 namespace weir::connectors::postgres {
 
@@ -11,13 +12,9 @@ class constraint_keeper {
   public:
     constraint_keeper(target_database& database, table_set& tables, const sink_options& options,
                       sdk::host host)
-        : database_(database),
-          tables_(tables),
-          options_(options),
-          host_(host),
-          parents_(database, tables, options, host) {}
+        : database_(database), tables_(tables), options_(options), host_(host) {}
 
-    // Remembers that the parts of the feed's definition are the source's.
+    // Remembers that the parts and collations of the feed's definition are the source's.
     void note_parts(table_feed& feed);
     // Returns whether it has dropped the violated constraint.
     database_result<bool> suspend(table_feed& feed, const database_error& violation);
@@ -30,38 +27,16 @@ class constraint_keeper {
     // If the change is refused, suspends the source's foreign keys to the feed's table and its
     // parents, and repeats it.
     refusal without_keys_to(table_feed& feed, const std::function<refusal()>& change);
-    // Before the next row: changes a nondeterministic collation of the key that the source has
-    // left.
-    refusal separate_keys(table_feed& feed);
     // Fails for a constraint of the target's own that does not hold, so that the suspension is
     // rolled back. While the table `is_loading`, the source's constraints stay suspended.
     refusal restore(table_feed& feed, bool is_loading);
 
-    // In this order for all tables, because names pass between tables and keys refer to others.
-    enum class stage : std::uint8_t {
-        drop,
-        collate,
-        build,
-        key,
-        build_parents,
-        link,
-        link_parents
-    };
-    static bool has_work(const table_feed& feed, stage at);
-    refusal mirror(table_feed& feed, stage at);
-    parent_parts& parents() { return parents_; }
-    // Without `mirror`: reports a generated column that the target computes differently.
-    refusal check_generated(table_feed& feed);
+    refusal drop_unique(table_feed& feed, const std::string& sql);
+    refusal allow_null(const target_table& table, const target_column& column);
+    refusal add_primary_key(table_feed& feed, const table_outline& outline,
+                            const std::string& name);
 
   private:
-    // The SQL that drops a part and adds it again. For an inherited part, it alters the parent.
-    struct part_statements {
-        std::string drop;
-        std::string add;
-        std::string owner = {};
-    };
-    database_result<std::vector<table_part>> parts_of(const target_table& table);
-    static part_statements statements_of(const target_table& table, table_part part);
     struct dropped_part {
         table_feed* feed;
         std::string name;
@@ -81,28 +56,12 @@ class constraint_keeper {
     database_result<bool> suspend_part(table_feed& feed, const std::string& name,
                                        const part_statements& sql, bool is_unique);
     void note_suspended(table_feed& feed, const std::string& name, std::string sql);
-    refusal drop_unique(table_feed& feed, const std::string& sql);
-    refusal add_primary_key(table_feed& feed, const table_outline& outline,
-                            const std::string& name);
     refusal restore_primary_key(table_feed& feed, const table_outline& outline);
-    refusal drop_or_rename(table_feed& feed, const table_part& own, std::uint32_t source_id);
-    refusal drop_outdated(table_feed& feed);
-    refusal collate(table_feed& feed, bool only_keys);
-    refusal change_without_generated(const table_feed& feed, std::string sql);
-    refusal allow_null(const target_table& table, const target_column& column);
-    refusal require_generated(const table_feed& feed);
-    // Adds a missing key, and NOT NULL.
-    refusal complete_columns(table_feed& feed);
-    refusal complete_primary_key(table_feed& feed);
-    refusal build(table_feed& feed, const table_part& part, const std::vector<table_part>& stored);
-    refusal build_all(table_feed& feed, bool builds_links);
-    refusal run_stage(table_feed& feed, stage at);
 
     target_database& database_;
     table_set& tables_;
     const sink_options& options_;
     sdk::host host_;
-    parent_parts parents_;
 };
 
 }  // namespace weir::connectors::postgres

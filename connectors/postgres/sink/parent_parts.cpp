@@ -80,9 +80,9 @@ database_result<void> parent_parts::drop(const table_part& part, const outline_p
     const auto table = read_target_table(database_.session(), name_of(parent));
     if (!table) return std::unexpected(table.error());
     if (!*table || !(*table)->is_partitioned) return {};
-    auto stored = read_table_parts(database_.session(), {(*table)->id});
+    const auto stored = read_parts(database_.session(), (*table)->id);
     if (!stored) return std::unexpected(stored.error());
-    if (part_named((*stored)[(*table)->id], part.label()) == nullptr) return {};
+    if (part_named(*stored, part.label()) == nullptr) return {};
     const auto refused = try_change(database_, drop_statement(part, (*table)->name), host_);
     if (!refused) return std::unexpected(refused.error());
     if (!refused->empty()) host_.warn(*refused);
@@ -150,12 +150,12 @@ refusal parent_parts::require_columns(const table_feed& feed) {
 refusal parent_parts::build(const table_feed& feed, bool builds_links) {
     const auto& table = feed.table->writer->table();
     if (table.root.empty() || !options_.names_parents()) return "";
-    auto stored = read_table_parts(database_.session(), {table.id});
+    const auto stored = read_parts(database_.session(), table.id);
     if (!stored) return std::unexpected(stored.error());
     auto out = builds_links ? "" : require_columns(feed);
     for (const auto& each : *feed.outline->parts) {
         if (!out || !each.origin || builds_links != (each.kind == part_kind::foreign_key)) continue;
-        if (auto refused = build_one(feed, each, (*stored)[table.id]); !refused || out->empty())
+        if (auto refused = build_one(feed, each, *stored); !refused || out->empty())
             out = std::move(refused);
     }
     return out;

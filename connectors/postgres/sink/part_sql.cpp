@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/text/java_hash.hpp"
 #include "connectors/postgres/database/connection.hpp"
 
 namespace weir::connectors::postgres {
@@ -53,6 +54,28 @@ std::string drop_statement(const table_part& part, const target_name& table) {
     const auto name = connection::identifier(part.name);
     if (part.is_index()) return "DROP INDEX " + connection::identifier(table.schema) + "." + name;
     return "ALTER TABLE " + table.quoted() + " DROP CONSTRAINT " + name;
+}
+
+// A rename of a column changes a part's SQL, and a change of its type the OID.
+bool is_same_part(const known_part& before, const table_part* now) {
+    return now != nullptr && (now->id == before.id || base::java_hash(now->sql) == before.checksum);
+}
+
+// A foreign key must wait for the commit, unless the sink's writes do not check it.
+bool can_be_written_with(const table_part& part, const sink_options& options) {
+    if (part.kind != part_kind::foreign_key || options.skips_triggers) return true;
+    return part.sql.contains(" DEFERRABLE") && !part.sql.contains(" ON ");
+}
+
+part_statements statements_of(const target_table& table, table_part part) {
+    if (part.kind == part_kind::generated) {
+        const auto& column = table.columns[*table.index_of(part.name)];
+        return {"ALTER TABLE " + table.owner_of(column) + " DROP COLUMN " + column.quoted, ""};
+    }
+    const auto owner =
+        part.origin ? target_name{part.origin->schema, part.origin->table} : table.name;
+    if (part.origin) part.name = part.origin->name;
+    return {drop_statement(part, owner), add_statement(part, owner.quoted()), owner.quoted()};
 }
 
 }  // namespace weir::connectors::postgres

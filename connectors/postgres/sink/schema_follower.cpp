@@ -46,7 +46,8 @@ schema_follower::schema_follower(target_database& database, table_set& tables,
       options_(options),
       host_(host),
       tree_(database, options, host),
-      constraints_(database, tables, options, host) {
+      constraints_(database, tables, options, host),
+      builder_(database, tables, constraints_, options, host) {
     tables_.on_violation([this](auto& table, const auto& error) { return make_way(table, error); });
     tables_.on_refusal([this](table_feed& feed, const database_error& refused,
                               const evolution_attempt& attempt) -> database_result<void> {
@@ -118,10 +119,10 @@ database_result<void> schema_follower::define(table_feed& feed, const weir_recor
         if (std::exchange(each->awaits_table, false)) each->has_parts = false;
     }
     has_work_ = true;
-    if (auto done = constraints_.parents().release(former); !done) return done;
+    if (auto done = builder_.parents().release(former); !done) return done;
     if (auto done = follow_relatives(feed, *shared); !done) return done;
     if (!is_followed(feed)) return {};
-    if (auto done = as_obstacle(constraints_.separate_keys(feed)); !done) return done;
+    if (auto done = as_obstacle(builder_.separate_keys(feed)); !done) return done;
     const auto refused = awaits_siblings(feed) ? "" : place(feed, false);
     if (!refused) return std::unexpected(refused.error());
     return {};
@@ -279,7 +280,7 @@ database_result<void> schema_follower::keep_parents(table_feed& feed, std::size_
     const auto before = *feed.outline;
     done = redefine(feed, with_fewer_parents(feed.stored.definition, count));
     if (done) done = leave_former(feed, {before, *feed.outline});
-    if (done) done = constraints_.parents().release(before);
+    if (done) done = builder_.parents().release(before);
     return done ? tables_.reload(*feed.table) : done;
 }
 
@@ -436,7 +437,7 @@ refusal schema_follower::remove(table_feed& feed) {
         if (refused == "") refused = tree_.drop(feed.table->writer->table());
         if (refused != "") return refused;
     }
-    auto done = constraints_.parents().release(*feed.outline);
+    auto done = builder_.parents().release(*feed.outline);
     if (done) done = forget(feed);
     if (!done) return std::unexpected(done.error());
     return "";
@@ -512,17 +513,17 @@ database_result<void> schema_follower::settle_parts(const std::vector<table_feed
         if (lacks_parts(*each)) due.push_back(each);
     }
     if (!loads.loading.empty()) return {};
-    using enum constraint_keeper::stage;
+    using enum part_builder::stage;
     for (const auto stage : {drop, collate, build, key, build_parents, link, link_parents}) {
         // A new primary key may have cost other tables their foreign keys.
         for (auto* each : stage == link ? feeds : std::vector<table_feed*>()) {
             if (lacks_parts(*each) && std::ranges::count(due, each) == 0) due.push_back(each);
         }
         for (auto* each : options_.mirrors() ? due : std::vector<table_feed*>()) {
-            if (!constraint_keeper::has_work(*each, stage)) continue;
+            if (!part_builder::has_work(*each, stage)) continue;
             each->table->is_outdated = true;
             auto done = tables_.refresh(*each->table);
-            if (done && each->table->writer) done = note(each, constraints_.mirror(*each, stage));
+            if (done && each->table->writer) done = note(each, builder_.mirror(*each, stage));
             if (!done) return done;
             each->table->is_outdated = true;
         }
@@ -534,7 +535,7 @@ database_result<void> schema_follower::settle_parts(const std::vector<table_feed
         if (!each->outline->parts || std::ranges::none_of(*each->outline->parts, is_generated))
             continue;
         auto done = tables_.refresh(*each->table);
-        if (done && each->table->writer) done = note(each, constraints_.check_generated(*each));
+        if (done && each->table->writer) done = note(each, builder_.check_generated(*each));
         if (!done) return done;
     }
     for (auto* each : due)

@@ -3,7 +3,7 @@
 // Blocks; belongs to the task's thread.
 #pragma once
 
-#include "connectors/postgres/sink/constraint_keeper.hpp"
+#include "connectors/postgres/sink/part_builder.hpp"
 
 namespace weir::connectors::postgres {
 
@@ -56,6 +56,7 @@ class schema_follower {
     sdk::host host_;
     table_tree tree_;
     constraint_keeper constraints_;
+    part_builder builder_;
     std::vector<target_name> dropped_parents_;
     std::set<std::string> unsettled_;
     std::string obstacle_;  // the first one of the last attempt

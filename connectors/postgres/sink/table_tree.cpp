@@ -71,6 +71,16 @@ refusal try_change(target_database& database, const std::string& sql, const sdk:
     return done.error().text + "; the sink tried: " + sql + ";";
 }
 
+refusal try_change(target_database& database, const target_table& table, const std::string& sql,
+                   const sdk::host& host) {
+    // The lock for a new index lets readers pass.
+    if (!table.root.empty() && !sql.starts_with("CREATE")) {
+        const auto locked = database.alter("LOCK TABLE ONLY " + table.root);
+        if (!locked && !is_refusal(locked.error())) return std::unexpected(locked.error());
+    }
+    return try_change(database, sql, host);
+}
+
 refusal rename_table(target_database& database, const std::array<target_name, 2>& names,
                      const sdk::host& host) {
     auto [from, to] = names;
