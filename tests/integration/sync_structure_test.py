@@ -391,6 +391,15 @@ def an_ordinary_table_replaces_a_partitioned_one(sync):
 
 
 @full_scenario
+def an_ordinary_table_replaces_a_partition(sync):
+    sync.source(EVENTS + ROWS)
+    sync.start(MIRROR).streaming()
+    follow(sync, """update events set v = 'changed'; drop table events_2;
+        create table events_2 (like events including all); insert into events_2 values (1, 1, 'own');
+        alter table events rename v to w""")
+
+
+@full_scenario
 def a_parent_that_only_the_target_has_is_reported(sync):
     sync.source(EVENTS + ROWS)
     sync.start(MIRROR).streaming()

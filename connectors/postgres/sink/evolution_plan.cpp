@@ -112,6 +112,11 @@ class evolution_planner {
         add("ALTER TABLE " + in_.name.quoted() + " REPLICA IDENTITY FULL");
     }
 
+    // A former parent may have changed the types since the last definition of the former table.
+    bool is_replaced() const {
+        return in_.mode == evolution_mode::mirror && is_exact_ && in_.before->id != in_.now.id;
+    }
+
     // The same column in the other outline: by number where both have one, otherwise by name.
     const outline_column* counterpart(const outline_column& column,
                                       const table_outline* other) const {
@@ -224,7 +229,7 @@ class evolution_planner {
                 add_with_aliases(each);
             else if (earlier == nullptr && is_exact_)
                 reset_column(each);
-            else if (earlier != nullptr && !earlier->has_type_of(each))
+            else if (earlier != nullptr && (!earlier->has_type_of(each) || is_replaced()))
                 retype(*earlier, each);
             if (earlier != nullptr && earlier->is_absent) copy_alias(each, in_.before);
             const bool is_key = std::ranges::count(in_.now.key, each.name) > 0;

@@ -203,8 +203,11 @@ refusal table_tree::rename_parents(const outline_change& change) {
 }
 
 refusal table_tree::leave_former(const target_name& table, const outline_change& change) {
-    if (!change.before.parents || !change.now.parents || !options_.alters_tables()) return "";
-    if (!options_.names_parents() || change.before.parents == change.now.parents) return "";
+    if (!change.now.parents || !options_.alters_tables() || !options_.names_parents()) return "";
+    // The former table of this name was gone when its last definition was written.
+    if (!change.before.parents)
+        return change.before.is_ordered && change.before.id != change.now.id ? detach(table) : "";
+    if (change.before.parents == change.now.parents) return "";
     if (auto refused = rename_parents(change); refused != "") return refused;
     // The links of a parent are compared only while the table is still below it.
     const auto& parents = *change.now.parents;

@@ -264,8 +264,9 @@ void exact_events::describe_family(const relation& table, table_definition& next
     auto detached = family.find_detached();
     if (!detached) failure_ = detached.error();
     next.detached = std::move(detached).value_or(std::vector<detached_table>());
-    for (const auto& each : next.detached)
-        changed_.insert(*family.siblings().at(each.id).name);
+    for (const auto& [id, each] : family.siblings()) {
+        if (each.layout->checksum.empty()) changed_.insert(*each.name);
+    }
     next.repairs_siblings = !next.is_certain && owe_siblings(family);
 }
 

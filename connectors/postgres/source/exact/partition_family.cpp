@@ -47,12 +47,12 @@ database_result<std::vector<detached_table>> partition_family::find_detached() {
     for (const auto& [id, now] : *places) {
         auto& layout = *siblings_[id].layout;
         auto& parents = layout.parents;
+        // Its next definition lets a sink see whether the change has applied to it too.
+        layout.checksum.clear();
         const bool is_below = std::ranges::count(now.parents, root_) > 0;
         if (is_below && !has_left(layout, now.link)) continue;
         parents.erase(is_below ? parents.begin() : std::ranges::mismatch(parents, now.parents).in1,
                       parents.end());
-        // It needs a definition even if it is attached again before then.
-        layout.checksum.clear();
         out.push_back({id, parents.size()});
     }
     return out;

@@ -23,7 +23,8 @@ class partition_family {
     };
     const std::map<oid, sibling>& siblings() const { return siblings_; }
 
-    // Finds the siblings that have left, and removes the lost parents from their layouts.
+    // Finds the siblings that have left, and removes the lost parents from their layouts. Makes
+    // all siblings repeat their definitions.
     database_result<std::vector<detached_table>> find_detached();
     // Whether no sibling's definition shows the present columns of the root.
     database_result<bool> is_behind() const;
