@@ -226,7 +226,7 @@ struct table_facts {
     std::vector<std::string> generated_identity;
     std::map<oid, std::vector<std::string>> unique_indexes;  // over whole columns and rows
     std::vector<ancestor> ancestors;
-    std::uint32_t link = 0;  // of a partition: changes when it or a parent is attached again
+    partition_links links;
     // These come from one query, so they describe the same moment.
     std::vector<column_version> versions;
     std::uint32_t versions_file = 0;
@@ -261,7 +261,7 @@ database_result<std::vector<table_facts>> read_tables(sql_session& on,
 
 struct partition_place {
     std::vector<oid> parents;  // the nearest first
-    std::uint32_t link = 0;    // see table_facts
+    partition_links links;
     numbered_columns columns = {};
 };
 // Leaves out the tables that are gone.

@@ -31,10 +31,18 @@ constexpr std::string_view collation_column =
     "WHEN 'c' THEN o.collcollate::text END ~* '^(C|POSIX|C[.]utf-?8)$' THEN 'b' ELSE 'l' END "
     "FROM pg_collation o WHERE o.oid = a.attcollation) END AS collation, ";
 
-// table_facts::link of pg_class c.
-constexpr std::string_view link_column =
-    "CASE WHEN c.relispartition THEN (SELECT sum(i.xmin::text::int8) % 4294967295 + 1 FROM "
-    "pg_partition_ancestors(c.oid) JOIN pg_inherits i ON i.inhrelid = relid) END AS link ";
+// The partition_links of pg_class c.
+constexpr std::string_view links_column =
+    "CASE WHEN c.relispartition THEN ARRAY(SELECT i.xmin::text FROM pg_partition_ancestors(c.oid) "
+    "WITH ORDINALITY a(id, depth) JOIN pg_inherits i ON i.inhrelid = id ORDER BY depth) END AS "
+    "links ";
+
+partition_links links_in(const named_row& row) {
+    partition_links out;
+    for (const auto& each : row.array("links"))
+        out.push_back(number_from<std::uint32_t>(each));
+    return out;
+}
 
 // A table before it is known whether it is of interest.
 struct listed_table {
@@ -73,7 +81,7 @@ listed_table listed_from(const named_row& row) {
     facts.owned = row.is_true("owned");
     facts.hides_rows = row.is_true("hides_rows");
     facts.has_children = row.is_true("has_children");
-    facts.link = row.number<std::uint32_t>("link");
+    facts.links = links_in(row);
     out.ancestors = row.array("ancestors");
     return out;
 }
@@ -338,7 +346,7 @@ database_result<void> read_details(sql_session& on, std::vector<table_facts>& ta
 database_result<std::vector<table_facts>> read_tables(sql_session& on,
                                                       const table_choice& captures) {
     const auto got =
-        on.query("SELECT " + string(table_columns) + string(link_column) + string(table_sources) +
+        on.query("SELECT " + string(table_columns) + string(links_column) + string(table_sources) +
                  "AND n.nspname !~ '^pg_' AND n.nspname <> 'information_schema' "
                  "ORDER BY n.nspname, c.relname");
     if (!got) return std::unexpected(got.error());
@@ -367,7 +375,7 @@ database_result<std::vector<table_facts>> read_tables(sql_session& on,
 }
 
 database_result<std::optional<table_facts>> read_table(sql_session& on, oid id) {
-    const auto got = on.query("SELECT " + string(table_columns) + string(link_column) +
+    const auto got = on.query("SELECT " + string(table_columns) + string(links_column) +
                                   string(table_sources) + "AND c.oid = $1::oid",
                               {std::to_string(id)});
     if (!got) return std::unexpected(got.error());
@@ -384,12 +392,12 @@ database_result<std::map<oid, partition_place>> read_places(sql_session& on,
         "SELECT c.oid, ARRAY(SELECT relid::oid FROM pg_partition_ancestors(c.oid) WHERE relid <> "
         "c.oid) AS parents, ARRAY(SELECT attnum || ' ' || attname FROM pg_attribute WHERE attrelid "
         "= c.oid AND attnum > 0 AND NOT attisdropped) AS columns, " +
-            string(link_column) + "FROM pg_class c WHERE c.oid = ANY ($1::oid[])",
+            string(links_column) + "FROM pg_class c WHERE c.oid = ANY ($1::oid[])",
         {"{" + ids + "}"});
     if (!got) return std::unexpected(got.error());
     std::map<oid, partition_place> out;
     for (const auto& row : *got) {
-        auto& place = out[row.number<oid>("oid")] = {{}, row.number<std::uint32_t>("link")};
+        auto& place = out[row.number<oid>("oid")] = {{}, links_in(row)};
         for (const auto& each : row.array("parents"))
             place.parents.push_back(number_from<oid>(each));
         for (const auto& each : row.array("columns"))

@@ -28,6 +28,10 @@ struct detached_table {
     std::size_t parents_kept = 0;  // more than 0 if one of its parents was detached with it
 };
 
+// For a partition and each parent that is one too, the nearest first: the transaction that
+// attached it.
+using partition_links = std::vector<std::uint32_t>;
+
 struct table_layout {
     oid id = 0;  // 0: no definition was written
     numbered_columns columns = {};
@@ -40,7 +44,7 @@ struct table_layout {
     // Empty if an earlier release wrote the definition, or the table's removal has followed it.
     std::string schema = {};
     std::vector<oid> parents = {};
-    std::uint32_t link = 0;  // table_facts::link, as far as the stream has surely passed it
+    partition_links links = {};  // the last ones that the stream has surely passed
 
     bool operator==(const table_layout&) const = default;
 };

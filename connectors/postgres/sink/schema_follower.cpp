@@ -384,6 +384,7 @@ refusal schema_follower::place(table_feed& feed, bool is_at_cut) {
     feed.is_placed = placed->obstacle.empty() && (is_at_cut || is_partition(outline));
     if (!placed->missing_parent.empty() && !is_at_cut) feed.is_placed = false;
     if (placed->has_changed) {
+        feed.has_parts = false;
         for (auto* each : tables_.all_feeds()) {
             const auto is_parent = [&](const auto& above) {
                 return tree_.name_of(above) == each->table->name;
@@ -566,10 +567,16 @@ database_result<void> schema_follower::settle(const topic_loads& loads) {
     if (!std::exchange(has_work_, false) && !has_ended_load && !is_due()) return {};
     const auto began_ms = base::steady_ms();
     const auto feeds = tables_.all_feeds();
-    obstacle_.clear();
-    unsettled_.clear();
-    auto done = settle_tables(feeds);
-    if (done) done = settle_parts(feeds, loads);
+    database_result<void> done;
+    // A table may fit its parent only after the parts of both have changed.
+    for (int pass = 0; done && pass < 2; ++pass) {
+        obstacle_.clear();
+        unsettled_.clear();
+        done = settle_tables(feeds);
+        const bool has_table_obstacle = !obstacle_.empty();
+        if (done) done = settle_parts(feeds, loads);
+        if (!has_table_obstacle || is_loading_) break;
+    }
     if (done && options_.mirrors() && options_.deletes && obstacle_.empty() && !is_loading_)
         done = check_children(feeds);
     if (!done) return done;

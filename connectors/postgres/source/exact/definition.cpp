@@ -157,7 +157,7 @@ void describe_parents(const table_facts& facts, const numbered_columns& hidden,
             each.is_required_in_root = std::ranges::count(parents.back().required, each.name) > 0;
     }
     out.parents = std::move(parents);
-    out.link = facts.link;
+    out.links = facts.links;
 }
 
 // Likewise for the SQL of a constraint or an index.

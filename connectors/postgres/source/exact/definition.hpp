@@ -41,7 +41,7 @@ struct table_definition {
     table_facts::ancestor parent = {};  // without a bound: none, or not disclosed
     // From the direct parent up. Nothing if they are not known, or a partition key is hidden.
     std::optional<std::vector<table_facts::ancestor>> parents = {};
-    std::uint32_t link = 0;                             // see table_facts
+    partition_links links = {};
     bool is_streamed = false;                           // the catalog may be ahead of the rows
     bool is_collation_ahead = false;                    // so may a nondeterministic collation
     std::optional<std::vector<table_part>> parts = {};  // nothing if they are not known

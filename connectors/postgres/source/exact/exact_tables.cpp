@@ -245,10 +245,12 @@ void exact_events::describe_family(const relation& table, table_definition& next
     const bool is_altered = changes_layout(before, next);
     bool joins = before.id != next.id || std::ranges::count(before.parents, root->id) == 0;
     if (!joins && !is_altered) return;
-    if (is_altered && before.id == next.id && has_left(before, next.link)) {
+    const auto kept =
+        before.id == next.id ? parents_below_new_link(before, next.links) : std::nullopt;
+    if (is_altered && kept) {
         auto alone = next;
-        alone.parent = {};
-        alone.parents->clear();
+        if (*kept == 0) alone.parent = {};
+        alone.parents->resize(std::min(*kept, alone.parents->size()));
         write_event(table, definition_json(alone, with_.settings.events.field_names), place);
         joins = true;
     }
@@ -278,9 +280,9 @@ void exact_events::adopt(const relation& table, table_definition next, const cha
         ++state.epoch;
         if (&state == passing_) pass_.abandon();
     }
-    const bool is_new_link = state.layout.id != next.id || state.layout.link == 0;
+    const bool is_new_link = state.layout.id != next.id || state.layout.links.empty();
     if ((is_new_link || !next.is_streamed) &&
-        std::exchange(state.layout.link, next.link) != next.link)
+        std::exchange(state.layout.links, next.links) != next.links)
         changed_.insert(layout_name(table));
     adopt_layout(state.layout, next);
     state.layout.schema = table.schema;
@@ -366,7 +368,7 @@ void exact_events::catch_up(const change_place& place) {
     for (const auto* each : tables) {
         const auto& layout = state_of(each->of).layout;
         if (each->is_leaf &&
-            (layout.link != each->link || layout.id != each->of.id || layout.parents.empty()))
+            (layout.links != each->links || layout.id != each->of.id || layout.parents.empty()))
             joining.push_back(each);
         else
             (void)define_if_current(*each, place);

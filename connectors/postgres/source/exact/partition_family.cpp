@@ -18,8 +18,11 @@ const table_facts::ancestor* partition_root(const table_definition& table) {
     return table.parents->back().partitioning.empty() ? nullptr : &table.parents->back();
 }
 
-bool has_left(const table_layout& layout, std::uint32_t link) {
-    return layout.link != 0 && layout.link != link;
+std::optional<std::size_t> parents_below_new_link(const table_layout& layout,
+                                                  const partition_links& now) {
+    const auto [before, after] = std::ranges::mismatch(layout.links, now);
+    if (before == layout.links.end() || after == now.end()) return std::nullopt;
+    return after - now.begin();
 }
 
 partition_family::partition_family(const table_definition& partition, sql_session& catalogue)
@@ -49,10 +52,10 @@ database_result<std::vector<detached_table>> partition_family::find_detached() {
         auto& parents = layout.parents;
         // Its next definition lets a sink see whether the change has applied to it too.
         layout.checksum.clear();
-        const bool is_below = std::ranges::count(now.parents, root_) > 0;
-        if (is_below && !has_left(layout, now.link)) continue;
-        parents.erase(is_below ? parents.begin() : std::ranges::mismatch(parents, now.parents).in1,
-                      parents.end());
+        const auto relinked = parents_below_new_link(layout, now.links);
+        if (!relinked && std::ranges::count(now.parents, root_) > 0) continue;
+        parents.erase(std::ranges::mismatch(parents, now.parents).in1, parents.end());
+        if (relinked && *relinked < parents.size()) parents.resize(*relinked);
         out.push_back({id, parents.size()});
     }
     return out;

@@ -8,8 +8,10 @@ namespace weir::connectors::postgres {
 
 // Null if the table is no partition, or its parents are not known.
 const table_facts::ancestor* partition_root(const table_definition& table);
-// Whether the partition was detached after the layout was taken, even if it is attached again.
-bool has_left(const table_layout& layout, std::uint32_t link);
+// If the partition or a parent was detached after the layout was taken, and attached again: the
+// number of parents below that place.
+std::optional<std::size_t> parents_below_new_link(const table_layout& layout,
+                                                  const partition_links& now);
 
 class partition_family {
   public:
