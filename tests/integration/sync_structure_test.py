@@ -400,6 +400,17 @@ def an_ordinary_table_replaces_a_partition(sync):
 
 
 @full_scenario
+def columns_change_before_a_partition_is_read(sync):
+    sync.source(EVENTS + ROWS)
+    sync.start(MIRROR).streaming()
+    follow(sync, """alter table events rename v to w; update events_1 set w = 'late';
+        drop table events_1""", f"""create table events_3 partition of events {THIRD}
+        insert into events values (20, 20, 'first');
+        alter table events drop w, add w text default 'second'""")
+    assert not sync.weir.trace("copy")
+
+
+@full_scenario
 def a_parent_that_only_the_target_has_is_reported(sync):
     sync.source(EVENTS + ROWS)
     sync.start(MIRROR).streaming()

@@ -73,7 +73,7 @@ bool number_columns(numbered_columns& streamed, const table_layout& before,
                     const catalogue_columns& now) {
     const bool is_first = before.id == 0;
     const bool has_names = number_by_name(streamed, now.captured);
-    if (has_names && (is_first || continues_layout(streamed, before, now))) return true;
+    if (has_names && continues_layout(streamed, before, now)) return true;
     if (!is_first && number_by_position(streamed, before, now)) return true;
     if (!is_first && number_as_before(streamed, before, now)) return true;
     // Probably nothing has changed yet. Without numbers, a sink could not follow the later renames

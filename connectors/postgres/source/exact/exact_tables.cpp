@@ -194,6 +194,7 @@ void exact_events::define_streamed(const relation& table, const change_place& pl
     } else if (stored.id != before.id) {
         with_.writer.truncate(table, place);
     }
+    if (live == nullptr && !failure_) isolate_dropped(before, next);
     live_.reset();
     adopt(table, std::move(next), place);
 }
@@ -236,6 +237,21 @@ bool exact_events::owe_siblings(const partition_family& family) {
     return !tables.empty();
 }
 
+partition_family exact_events::family_of(const table_definition& partition, oid root) {
+    partition_family out(partition, root, *with_.opened.catalogue);
+    for (auto& [name, state] : tables_)
+        out.add(name, state.layout);
+    return out;
+}
+
+// The attnums of a partition that is gone are unknown, so its changes must not reach its siblings.
+void exact_events::isolate_dropped(const table_layout& before, table_definition& next) {
+    if (before.id != next.id || before.parents.empty() || !changes_layout(before, next)) return;
+    const auto has_siblings = family_of(next, before.parents.back()).has_members();
+    if (!has_siblings) failure_ = has_siblings.error();
+    if (has_siblings == true) next.parents.emplace();
+}
+
 // See README.md, "Partitions".
 void exact_events::describe_family(const relation& table, table_definition& next,
                                    const change_place& place) {
@@ -254,9 +270,7 @@ void exact_events::describe_family(const relation& table, table_definition& next
         write_event(table, definition_json(alone, with_.settings.events.field_names), place);
         joins = true;
     }
-    partition_family family(next, *with_.opened.catalogue);
-    for (auto& [name, state] : tables_)
-        family.add(name, state.layout);
+    auto family = family_of(next, root->id);
     if (joins) {
         const auto is_behind = family.is_behind();
         if (!is_behind) failure_ = is_behind.error();
