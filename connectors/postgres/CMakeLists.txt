@@ -53,7 +53,7 @@ weir_connector(postgres
   types/initial.cpp types/placeholder.cpp types/schema_book.cpp types/sql_hints.cpp
   source/rewrite_probe.cpp verify/cutover.cpp verify/record_steps.cpp
   verify/schema_comparison.cpp sink/hidden_columns.cpp sink/parent_parts.cpp sink/part_sql.cpp
-  source/exact/partition_family.cpp sink/part_builder.cpp
+  source/exact/partition_family.cpp sink/part_builder.cpp source/commit_wait.cpp
   verify/target_survey.cpp verify/view_query.cpp
   verify/catch_up.cpp verify/common_form.cpp verify/side_queries.cpp verify/source_tables.cpp
   verify/suspect.cpp verify/table_comparison.cpp verify/table_plan.cpp verify/verify.cpp

@@ -120,7 +120,8 @@ def an_ordinary_column_replaces_a_generated_one(sync):
         b int generated always as (id * 3) stored); insert into t values (1), (2)""")
     sync.start(MIRROR).equal("t")
     sync.apply("t", "alter table t drop a, add a int", "alter table t alter b drop expression",
-               "insert into t values (3, 4, 5)", "alter table t add c int generated always as (id) stored")
+               "insert into t values (3, 4, 5)",
+               "alter table t add c int generated always as (id) stored")
     sync.apply("t", "alter table t drop c, add c text default '007'; insert into t values (4)")
 
 
@@ -385,7 +386,8 @@ COLLATIONS = """select attrelid::regclass::text, attname, attcollation::regcolla
 @full_scenario
 def a_mirror_gets_collations(sync):
     sync.source(EVENTS + ROWS + CASELESS + """create table t(id int primary key,
-            name text collate "und-x-icu", big text not null generated always as (upper(name)) stored);
+            name text collate "und-x-icu",
+            big text not null generated always as (upper(name)) stored);
         create table u(name text collate caseless primary key,
             big text collate "C" generated always as (name || '!') stored);
         insert into t values (1, 'straße'); insert into u values ('a')""")

@@ -395,8 +395,8 @@ def an_ordinary_table_replaces_a_partition(sync):
     sync.source(EVENTS + ROWS)
     sync.start(MIRROR).streaming()
     follow(sync, """update events set v = 'changed'; drop table events_2;
-        create table events_2 (like events including all); insert into events_2 values (1, 1, 'own');
-        alter table events rename v to w""")
+        create table events_2 (like events including all);
+        insert into events_2 values (1, 1, 'own'); alter table events rename v to w""")
 
 
 @full_scenario
@@ -407,6 +407,17 @@ def columns_change_before_a_partition_is_read(sync):
         drop table events_1""", f"""create table events_3 partition of events {THIRD}
         insert into events values (20, 20, 'first');
         alter table events drop w, add w text default 'second'""")
+    assert not sync.weir.trace("copy")
+
+
+@full_scenario
+def an_inherited_column_is_replaced(sync):
+    sync.source("""create table meter(id int primary key, a text); insert into meter values (1, 1);
+        create table gas(primary key (id)) inherits (meter); insert into gas values (2, 2);
+        create table oil(primary key (id)) inherits (meter); insert into oil values (3, 3)""")
+    sync.start(MIRROR).streaming()
+    follow(sync, "alter table meter rename a to b; update oil set b = 4; drop table oil",
+           "alter table meter drop b, add b int default 5; insert into meter values (6, 6)")
     assert not sync.weir.trace("copy")
 
 

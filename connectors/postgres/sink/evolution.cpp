@@ -121,6 +121,23 @@ database_result<void> run_step(target_database& database, const evolution_step& 
     return {};
 }
 
+database_result<void> drop_from_children(target_database& database,
+                                         const shared_column_change& column,
+                                         const sdk::host& host) {
+    const auto found = database.session().query(
+        "WITH RECURSIVE down(id, depth) AS (SELECT to_regclass($1)::oid, 0 UNION SELECT inhrelid, "
+        "depth + 1 FROM down JOIN pg_inherits ON inhparent = id) SELECT id::regclass AS name FROM "
+        "down JOIN pg_attribute ON attrelid = id AND attname = $2 GROUP BY id ORDER BY max(depth)",
+        {column.owner, column.from});
+    if (!found) return std::unexpected(found.error());
+    for (const auto& row : *found) {
+        const auto sql = "ALTER TABLE " + row.string("name") + " DROP COLUMN IF EXISTS " +
+                         connection::identifier(column.from);
+        if (auto done = run_step(database, {{sql}}, host); !done) return done;
+    }
+    return {};
+}
+
 // The source may have dropped a constraint or an index to allow this change.
 database_result<void> force_step(target_database& database, const evolution_step& step,
                                  const evolution_input& input, const sdk::host& host) {
@@ -182,7 +199,10 @@ database_result<evolution_plan> evolve(target_database& database, evolution_inpu
             const auto denial = "permission denied for table " + input.name.table;
             return obstacle(denial + input.table->grant_for(denial));
         }
+        if (done && input.table != nullptr && each.statements[0].starts_with("ALTER"))
+            done = database.lock_parent(input.table->top());
         if (done) done = force_step(database, each, input, host);
+        if (done && each.of_children) done = drop_from_children(database, *each.of_children, host);
     }
     if (!done) return std::unexpected(done.error());
     return plan;

@@ -372,14 +372,19 @@ class evolution_planner {
             // A rule may hide the column in this table alone.
             if (is_shared(each.name) && std::ranges::count(in_.now.omitted, each.number) > 0)
                 continue;
-            // Its children may keep the column, so their own definitions decide.
-            if (in_.table->has_children && stored(each.name)->owner.empty()) {
+            // Its children may keep the column, so their own definitions decide. But a new column
+            // of that name would merge with theirs.
+            if (in_.table->has_children && stored(each.name)->owner.empty() &&
+                in_.now.find(each.name) == nullptr) {
                 add("ALTER TABLE " + in_.table->reference + " DROP COLUMN " + quote(each.name));
                 stored(each.name)->name.clear();
                 continue;
             }
             note_change(each.name, "");
+            const bool is_inherited = is_shared(each.name) && !is_partition_;
             drop_column(each.name);
+            if (is_inherited && in_.now.find(each.name) != nullptr)
+                out_.steps.back().of_children = out_.shared_changes.back();
         }
     }
 

@@ -8,18 +8,20 @@
 
 namespace weir::connectors::postgres {
 
-struct evolution_step {
-    // Alternatives: each is tried if the one before cannot convert the stored values.
-    std::vector<std::string> statements;
-    std::optional<std::string> missing = {};  // what current_setting('weir.missing') must return
-    std::string loss = {};  // a warning, if an alternative that ends in NULL is needed
-};
-
 // A column that a step renames or drops in several tables.
 struct shared_column_change {
     std::string owner;  // quoted: the topmost of them
     std::string from;
     std::string to;  // empty: it is dropped
+};
+
+struct evolution_step {
+    // Alternatives: each is tried if the one before cannot convert the stored values.
+    std::vector<std::string> statements;
+    std::optional<std::string> missing = {};  // what current_setting('weir.missing') must return
+    std::string loss = {};  // a warning, if an alternative that ends in NULL is needed
+    // A dropped column that the inheriting tables must lose even if they have declared it too.
+    std::optional<shared_column_change> of_children = {};
 };
 
 struct evolution_plan {

@@ -119,8 +119,8 @@ std::expected<table_outline, std::string> read_outline(const base::json::value& 
     out.parts = parts_in(definition["parts"]);
     for (const auto& each : definition["omitted"].items())
         out.omitted.push_back(each.integer().value_or(0));
-    for (const auto& each : definition["detached"].items())
-        out.detached[each["oid"].integer().value_or(0)] =
+    for (const auto& each : definition["former_siblings"].items())
+        out.former_siblings[each["oid"].integer().value_or(0)] =
             static_cast<std::size_t>(each["parents"].integer().value_or(0));
     for (const auto& each : out.key) {
         if (out.find(each) == nullptr)

@@ -75,7 +75,7 @@ struct table_outline {
     std::optional<std::vector<table_part>> parts = {};
     std::vector<std::int64_t> omitted = {};  // attnums of columns that the source leaves out
     // The OIDs of former siblings, each with the number of parents that it has kept.
-    std::map<std::int64_t, std::size_t> detached = {};
+    std::map<std::int64_t, std::size_t> former_siblings = {};
     bool repairs_siblings = false;  // a back-fill of all partitions follows
     bool awaits_siblings = false;   // it must not be attached before their next definitions
 

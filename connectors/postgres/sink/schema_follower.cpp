@@ -261,12 +261,12 @@ database_result<void> schema_follower::redefine(table_feed& feed, std::string de
 
 // A partition's columns are altered in its root, which must not reach the tables that have left it.
 database_result<void> schema_follower::detach_siblings(const table_outline& outline) {
-    if (outline.detached.empty() || !is_partition(outline)) return {};
+    if (outline.former_siblings.empty() || !is_partition(outline)) return {};
     const auto& root = outline.parents->back();
     for (auto* each : tables_.all_feeds()) {
         if (!each->outline || !is_partition(*each->outline)) continue;
-        const auto kept = outline.detached.find(each->outline->id);
-        if (kept == outline.detached.end() ||
+        const auto kept = outline.former_siblings.find(each->outline->id);
+        if (kept == outline.former_siblings.end() ||
             std::ranges::count(*each->outline->parents, root.id, &outline_parent::id) == 0)
             continue;
         if (auto done = keep_parents(*each, kept->second); !done) return done;

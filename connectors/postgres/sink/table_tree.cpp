@@ -74,10 +74,8 @@ refusal try_change(target_database& database, const std::string& sql, const sdk:
 refusal try_change(target_database& database, const target_table& table, const std::string& sql,
                    const sdk::host& host) {
     // The lock for a new index lets readers pass.
-    if (!table.root.empty() && !sql.starts_with("CREATE")) {
-        const auto locked = database.alter("LOCK TABLE ONLY " + table.root);
-        if (!locked && !is_refusal(locked.error())) return std::unexpected(locked.error());
-    }
+    if (auto locked = database.lock_parent(sql.starts_with("CREATE") ? "" : table.top()); !locked)
+        return std::unexpected(locked.error());
     return try_change(database, sql, host);
 }
 
@@ -226,6 +224,8 @@ refusal table_tree::leave_former(const target_name& table, const outline_change&
             const bool is_right = is_in_place && each.parent == parent &&
                                   (now->bound == before.bound || now->bound == each.bound);
             if (is_right) continue;
+            if (auto locked = database_.lock_parent(each.parent.quoted()); !locked)
+                return std::unexpected(locked.error());
             auto refused =
                 try_change(database_, unlink_statement(child, each.parent, each.bound), host_);
             if (refused != "") return refused;

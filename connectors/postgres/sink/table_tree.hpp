@@ -13,8 +13,7 @@ namespace weir::connectors::postgres {
 // Runs DDL and logs it. Returns why the server has refused it, or an empty text.
 using refusal = database_result<std::string>;
 refusal try_change(target_database& database, const std::string& sql, const sdk::host& host);
-// For a change of the table. Locks the root of a partition first, because a reader that holds the
-// root and waits for the partition would block a later change of the root forever.
+// For a change of the table, which may have a parent to lock first.
 refusal try_change(target_database& database, const target_table& table, const std::string& sql,
                    const sdk::host& host);
 // Also moves the table to the other schema.

@@ -246,6 +246,12 @@ database_result<void> target_database::alter(const std::string& sql) {
     }
 }
 
+database_result<void> target_database::lock_parent(const std::string& table) {
+    if (table.empty()) return {};
+    auto locked = alter("LOCK TABLE ONLY " + table);
+    return locked || is_refusal(locked.error()) ? database_result<void>() : locked;
+}
+
 database_result<void> target_database::create_schema(const std::string& schema) {
     if (auto may = check_schema_right(*main_, schema, schema_right::create); !may) return may;
     const auto found = main_->query("SELECT FROM pg_namespace WHERE nspname = $1", {schema});

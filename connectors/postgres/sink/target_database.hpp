@@ -68,6 +68,9 @@ class target_database {
     // Runs DDL in the transaction, which stays usable if that fails. It waits for locks in short
     // turns, so that readers do not queue behind it.
     database_result<void> alter(const std::string& sql);
+    // Before a change of its child. Otherwise a reader that holds the parent and waits for the
+    // child would block a later change of the parent at every attempt. `table` is quoted, or empty.
+    database_result<void> lock_parent(const std::string& table);
     database_result<void> create_schema(const std::string& schema);
 
     // Returns the stored offsets of the partitions, and expects them from now on.

@@ -163,6 +163,12 @@ std::optional<std::size_t> target_table::index_of(std::string_view column) const
     return found - columns.begin();
 }
 
+std::string target_table::top() const {
+    const auto inherited =
+        std::ranges::find_if(columns, [](const auto& each) { return !each.owner.empty(); });
+    return root.empty() && inherited != columns.end() ? inherited->owner : root;
+}
+
 const unique_index* target_table::index_for(const std::vector<std::string>& key) const {
     for (const auto& each : unique_indexes) {
         if (std::ranges::is_permutation(each.columns, key)) return &each;

@@ -106,6 +106,9 @@ struct target_table {
         return column.owner.empty() ? name.quoted() : column.owner;
     }
 
+    // Quoted: the root of a partition, or a table that it inherits from. Empty if there is none.
+    std::string top() const;
+
     // Each text ends with its remedy.
     std::vector<std::string> obstacles(const table_use& use, const sink_options& options) const;
     std::string foreign_key_obstacle(const std::vector<std::string>& names) const;

@@ -3,9 +3,8 @@
 // Blocks.
 #pragma once
 
-#include <chrono>
-
 #include "connectors/postgres/database/catalogue.hpp"
+#include "connectors/postgres/source/commit_wait.hpp"
 
 namespace weir::connectors::postgres {
 
@@ -17,7 +16,7 @@ class rewrite_probe {
                         std::uint32_t transaction);
 
   private:
-    std::chrono::steady_clock::time_point waits_from_;
+    commit_wait commit_;
 };
 
 }  // namespace weir::connectors::postgres

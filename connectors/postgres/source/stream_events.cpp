@@ -381,6 +381,8 @@ bool stream_events::read_labels() {
 
 std::optional<open_failure> stream_events::describe(const pgoutput::relation_message& of,
                                                     const stream_item& item) {
+    // The next query reports an error.
+    if (with_.exact != nullptr && item.in != nullptr) (void)commit_.query(*catalogue_, item.in->id);
     auto live = read_table(*catalogue_, of.id);
     if (!live) return failure_from(live.error(), "cannot read the table definition");
     for (const auto& each : of.columns)

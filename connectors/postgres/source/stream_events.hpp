@@ -16,6 +16,7 @@
 
 #include "connect/sdk/host.hpp"
 #include "connectors/postgres/database/replication.hpp"
+#include "connectors/postgres/source/commit_wait.hpp"
 #include "connectors/postgres/source/events/event_writer.hpp"
 #include "connectors/postgres/source/exact/exact_events.hpp"
 #include "connectors/postgres/source/metrics.hpp"
@@ -134,6 +135,7 @@ class stream_events {
     // The tables of this stream's first transaction; none once that has ended.
     std::optional<std::set<std::string>> first_tables_;
     std::uint32_t first_transaction_ = 0;
+    commit_wait commit_;
     bool types_are_stale_ = false;
     position reached_;
     std::uint32_t last_transaction_ = 0;

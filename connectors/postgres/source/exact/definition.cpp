@@ -340,10 +340,11 @@ std::string definition_json(const table_definition& definition, name_adjustment 
     if (!definition.omitted.empty()) out.set("omitted", value::array_of(definition.omitted));
     out.set("parents", definition.parents ? parents_json(*definition.parents) : value());
     if (definition.parts) out.set("parts", parts_json(*definition.parts));
-    auto detached = value::array();
-    for (const auto& each : definition.detached)
-        detached.push_back(value::object({{"oid", each.id}, {"parents", each.parents_kept}}));
-    if (!definition.detached.empty()) out.set("detached", std::move(detached));
+    auto former_siblings = value::array();
+    for (const auto& each : definition.former_siblings)
+        former_siblings.push_back(
+            value::object({{"oid", each.id}, {"parents", each.parents_kept}}));
+    if (!definition.former_siblings.empty()) out.set("former_siblings", std::move(former_siblings));
     if (definition.repairs_siblings) out.set("repairs_siblings", true);
     if (definition.awaits_siblings) out.set("awaits_siblings", true);
     return base::to_valid_utf8(out.dump());
@@ -384,6 +385,8 @@ std::string_view reason_to_read(const table_layout& before, const table_definiti
     if (!now.is_certain) return "was altered again before its earlier changes were read";
     if (before.id == 0) return {};
     if (before.id != now.id) return "was replaced";
+    if (before.last_number == 0 && now.last_number != 0)
+        return "was read before the catalog had it";
     if (before.key != now.key) return "has different key columns";
     for (const auto& each : now.columns) {
         if (has_number(before.columns, each.number)) continue;

@@ -47,7 +47,7 @@ struct table_definition {
     std::optional<std::vector<table_part>> parts = {};  // nothing if they are not known
     std::vector<std::int16_t> omitted = {};             // the table's columns that no event has
     // Its former siblings, to which a change of its columns does not apply.
-    std::vector<detached_table> detached = {};
+    std::vector<detached_table> former_siblings = {};
     bool repairs_siblings = false;  // a back-fill of all partitions follows
     bool awaits_siblings = false;   // it must not be attached before their next definitions
 };

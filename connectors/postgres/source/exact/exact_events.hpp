@@ -97,7 +97,6 @@ class exact_events {
     void define_streamed(const relation& table, const change_place& place);
     bool define_if_current(const table_facts& table, const change_place& place);
     void repair(const relation& table, const table_definition& next, const change_place& place);
-    partition_family family_of(const table_definition& partition, oid root);
     void isolate_dropped(const table_layout& before, table_definition& next);
     bool owe_siblings(const partition_family& family);
     void describe_family(const relation& table, table_definition& next, const change_place& place);

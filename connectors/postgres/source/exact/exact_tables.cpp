@@ -237,19 +237,12 @@ bool exact_events::owe_siblings(const partition_family& family) {
     return !tables.empty();
 }
 
-partition_family exact_events::family_of(const table_definition& partition, oid root) {
-    partition_family out(partition, root, *with_.opened.catalogue);
-    for (auto& [name, state] : tables_)
-        out.add(name, state.layout);
-    return out;
-}
-
-// The attnums of a partition that is gone are unknown, so its changes must not reach its siblings.
+// The attnums of a table that is gone are unknown, so its changes must not reach its relatives.
 void exact_events::isolate_dropped(const table_layout& before, table_definition& next) {
     if (before.id != next.id || before.parents.empty() || !changes_layout(before, next)) return;
-    const auto has_siblings = family_of(next, before.parents.back()).has_members();
-    if (!has_siblings) failure_ = has_siblings.error();
-    if (has_siblings == true) next.parents.emplace();
+    const auto parents = read_places(*with_.opened.catalogue, before.parents);
+    if (!parents) failure_ = parents.error();
+    if (parents && !parents->empty()) next.parents.emplace();
 }
 
 // See README.md, "Partitions".
@@ -270,16 +263,18 @@ void exact_events::describe_family(const relation& table, table_definition& next
         write_event(table, definition_json(alone, with_.settings.events.field_names), place);
         joins = true;
     }
-    auto family = family_of(next, root->id);
+    partition_family family(next, *with_.opened.catalogue);
+    for (auto& [name, state] : tables_)
+        family.add(name, state.layout);
     if (joins) {
         const auto is_behind = family.is_behind();
         if (!is_behind) failure_ = is_behind.error();
         next.awaits_siblings = is_behind == true;
         return;
     }
-    auto detached = family.find_detached();
-    if (!detached) failure_ = detached.error();
-    next.detached = std::move(detached).value_or(std::vector<detached_table>());
+    auto former_siblings = family.find_detached();
+    if (!former_siblings) failure_ = former_siblings.error();
+    next.former_siblings = std::move(former_siblings).value_or(std::vector<detached_table>());
     for (const auto& [id, each] : family.siblings()) {
         if (each.layout->checksum.empty()) changed_.insert(*each.name);
     }
@@ -318,7 +313,7 @@ void exact_events::adopt(const relation& table, table_definition next, const cha
     }
     state.definition = std::move(next);
     write_definition(table, place, false);
-    state.definition.detached.clear();
+    state.definition.former_siblings.clear();
     state.definition.repairs_siblings = false;
 }
 

@@ -25,9 +25,8 @@ std::optional<std::size_t> parents_below_new_link(const table_layout& layout,
     return after - now.begin();
 }
 
-partition_family::partition_family(const table_definition& partition, oid root,
-                                   sql_session& catalogue)
-    : partition_(partition), catalogue_(catalogue), root_(root) {
+partition_family::partition_family(const table_definition& partition, sql_session& catalogue)
+    : partition_(partition), catalogue_(catalogue), root_(partition_root(partition)->id) {
     adopt_layout(own_, partition);
 }
 
@@ -86,17 +85,6 @@ database_result<bool> partition_family::is_behind() const {
         if (std::ranges::all_of(siblings_.at(id).layout->columns, is_alive)) return false;
     }
     return is_any_below || partition_.is_streamed;
-}
-
-database_result<bool> partition_family::has_members() const {
-    std::vector<oid> ids;
-    for (const auto& [id, each] : siblings_)
-        ids.push_back(id);
-    const auto places = read_places(catalogue_, ids);
-    if (!places) return std::unexpected(places.error());
-    return std::ranges::any_of(*places, [&](const auto& each) {
-        return std::ranges::count(each.second.parents, root_) > 0;
-    });
 }
 
 }  // namespace weir::connectors::postgres

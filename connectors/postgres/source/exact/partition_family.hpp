@@ -15,7 +15,7 @@ std::optional<std::size_t> parents_below_new_link(const table_layout& layout,
 
 class partition_family {
   public:
-    partition_family(const table_definition& partition, oid root, sql_session& catalogue);
+    partition_family(const table_definition& partition, sql_session& catalogue);
 
     // Ignores the layout unless it is a sibling's.
     void add(const std::string& name, table_layout& layout);
@@ -30,8 +30,6 @@ class partition_family {
     database_result<std::vector<detached_table>> find_detached();
     // Whether no sibling's definition shows the present columns of the root.
     database_result<bool> is_behind() const;
-    // Whether the catalog has a sibling below the root.
-    database_result<bool> has_members() const;
 
   private:
     const table_definition& partition_;
