@@ -402,6 +402,27 @@ def a_mirror_gets_collations(sync):
 
 
 @full_scenario
+def a_generated_column_has_an_input_with_another_collation(sync):
+    table = """create table t(id int primary key, k text {},
+        g text generated always as (upper(k)) stored)"""
+    sync.source(table.format('collate "und-x-icu"') + "; insert into t values (1, 'ß')")
+    sync.target(table.format('collate "C"'))
+    sync.start()
+    wait_for_problem(sync, "column g of table public.t is not computed as in the source, where k")
+
+
+@full_scenario
+def a_mirror_has_an_ordinary_column_for_a_generated_one(sync):
+    sync.source("create table t(id int primary key, g int generated always as (id * 2) stored);"
+                "insert into t values (1)")
+    sync.target("create table t(id int primary key, g int)")
+    sync.start(MIRROR)
+    wait_for_problem(sync, "column g is generated only in the source")
+    sync.target("alter table t drop g")
+    sync.equal("t")
+
+
+@full_scenario
 def keys_that_differ_in_case_stay_apart(sync):
     sync.both(CASELESS + "create table t(k text collate caseless primary key, n int)")
     sync.source("insert into t values ('a', 1)")

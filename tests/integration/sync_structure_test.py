@@ -422,6 +422,28 @@ def an_inherited_column_is_replaced(sync):
 
 
 @full_scenario
+def former_children_keep_their_columns(sync):
+    sync.source("""create table meter(id int primary key, n numeric);
+        create table gas(primary key (id)) inherits (meter); insert into gas values (2, 2.5);
+        create table oil(primary key (id)) inherits (meter); insert into oil values (3, 3)""")
+    sync.start(MIRROR).streaming()
+    follow(sync, """alter table gas no inherit meter; alter table meter alter n type int;
+        insert into meter values (1, 1)""",
+           "update oil set n = 4; drop table oil; create table oil(id int primary key)")
+
+
+@full_scenario
+def a_parent_changes_while_it_has_no_partition(sync):
+    sync.source(EVENTS + ROWS + "alter table events add n numeric(8, 2)")
+    sync.start(MIRROR).streaming()
+    follow(sync, "drop table events_1, events_2", f"""alter table events alter n type numeric(12, 5);
+        create table events_3 partition of events {THIRD}
+        insert into events values (1, 20, '', 1.23456)""", """drop table events_3;
+        alter table events alter n type text; create table events_4 partition of events default;
+        insert into events values (1, 20, '', '007')""")
+
+
+@full_scenario
 def a_parent_that_only_the_target_has_is_reported(sync):
     sync.source(EVENTS + ROWS)
     sync.start(MIRROR).streaming()

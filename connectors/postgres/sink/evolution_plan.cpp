@@ -4,6 +4,7 @@
 #include <span>
 
 #include "base/text/lists.hpp"
+#include "connectors/postgres/sink/part_sql.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -75,10 +76,13 @@ class evolution_planner {
                });
     }
     std::string declaration(const outline_column& column) const {
+        const bool is_mirror = in_.mode == evolution_mode::mirror;
         const bool is_collated =
-            in_.mode == evolution_mode::mirror && !column.collation.empty() &&
-            (is_in_partition_key(column) || (column.nondeterministic != nondeterminism::later &&
-                                             in_.has_collation(column.collation)));
+            !column.collation.empty() &&
+            (is_in_partition_key(column)
+                 ? is_mirror || in_.has_collation(column.collation)
+                 : is_mirror && column.nondeterministic != nondeterminism::later &&
+                       in_.has_collation(column.collation));
         return quote(column.name) + " " + in_.type_of(column) +
                (is_collated ? " COLLATE " + column.collation : "");
     }
@@ -172,6 +176,19 @@ class evolution_planner {
         }
     }
 
+    // The source may have changed them while the parent had no partition.
+    void retype_parent() {
+        for (const auto& each : in_.parent->columns) {
+            const auto* column = in_.now.find(each.name);
+            if (column == nullptr || each.is_generated || column->is_hidden) continue;
+            const auto type = in_.type_of(*column);
+            if (without_public(type) == without_public(each.declared_type)) continue;
+            const auto change = "ALTER TABLE " + in_.parent->owner_of(each) + " ALTER COLUMN " +
+                                each.quoted + " TYPE " + type;
+            out_.steps.push_back({{change, change + " USING " + each.quoted + "::text::" + type}});
+        }
+    }
+
     void create() {
         auto sql = create_statement();
         const bool is_off = in_.mode == evolution_mode::none;
@@ -182,6 +199,7 @@ class evolution_planner {
             return;
         }
         if (in_.parent != nullptr && in_.mode == evolution_mode::mirror) allow_nulls_in_parent();
+        if (in_.parent != nullptr && is_full_ && in_.now.is_first_partition) retype_parent();
         add(std::move(sql));
         const bool has_key = !in_.now.key.empty();
         if (has_key && in_.keeps_history && (in_.has_events || in_.now.is_view))

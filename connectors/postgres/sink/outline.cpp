@@ -114,6 +114,7 @@ std::expected<table_outline, std::string> read_outline(const base::json::value& 
         out.primary_key = strings_in(definition["primary_key"]);
     out.repairs_siblings = definition["repairs_siblings"].is_true();
     out.awaits_siblings = definition["awaits_siblings"].is_true();
+    out.is_first_partition = definition["first_partition"].is_true();
     out.is_ordered = definition.find("parents") != nullptr;
     out.parents = parents_in(definition["parents"]);
     out.parts = parts_in(definition["parts"]);

@@ -76,8 +76,9 @@ struct table_outline {
     std::vector<std::int64_t> omitted = {};  // attnums of columns that the source leaves out
     // The OIDs of former siblings, each with the number of parents that it has kept.
     std::map<std::int64_t, std::size_t> former_siblings = {};
-    bool repairs_siblings = false;  // a back-fill of all partitions follows
-    bool awaits_siblings = false;   // it must not be attached before their next definitions
+    bool repairs_siblings = false;    // a back-fill of all partitions follows
+    bool awaits_siblings = false;     // it must not be attached before their next definitions
+    bool is_first_partition = false;  // so no definition has shown the root's changes
 
     const outline_column* find(std::string_view name) const;
     bool has_primary_key() const {

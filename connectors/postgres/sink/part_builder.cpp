@@ -7,6 +7,23 @@
 #include "connectors/postgres/database/table_parts.hpp"
 
 namespace weir::connectors::postgres {
+namespace {
+
+// A column of the expression that has another collation in the target than the source has set.
+const outline_column* miscollated_input(const table_feed& feed, const table_part& generated) {
+    const auto& table = feed.table->writer->table();
+    const auto expression = std::string_view(generated.sql).substr(generated.sql.find('(') + 1);
+    for (const auto& each : feed.outline->columns) {
+        const auto index = table.index_of(each.name);
+        if (index && feed.noted->note.collated_columns.contains(each.number) &&
+            expression.contains(each.name) &&
+            without_public(table.columns[*index].collation) != without_public(each.collation))
+            return &each;
+    }
+    return nullptr;
+}
+
+}  // namespace
 
 // Without CASCADE, because what depends on the part may be the user's.
 refusal part_builder::drop_or_rename(table_feed& feed, const table_part& own,
@@ -176,9 +193,13 @@ refusal part_builder::build(table_feed& feed, const table_part& part,
     const auto has_name = [&](const table_part& each) {
         return each.name == part.name && has_index(each) == has_index(part);
     };
-    if (std::ranges::any_of(stored, has_name) || (is_column && table.index_of(part.name)))
-        return "";
+    if (std::ranges::any_of(stored, has_name)) return "";
     if (is_column && !options_.writes(feed.stored.topic, part.name)) return "";
+    if (const auto index = is_column ? table.index_of(part.name) : std::nullopt)
+        return "column " + part.name + " is generated only in the source, so it has no values; " +
+               (table.columns[*index].owner.empty() ? "drop it, and the sink adds it again"
+                                                    : "detach the table, replace the column by " +
+                                                          part.sql + ", and attach it again");
     if (!is_legal_name(part.name) || !is_sql_clause(part.sql))
         return "its definition has an invalid part " + part.name;
     // A partition gets its parts from its parent, under names that Postgres chooses.
@@ -222,6 +243,12 @@ refusal part_builder::check_generated(table_feed& feed) {
         auto& known = feed.noted->note.parts[each.name];
         const known_part now = {each.id, base::java_hash(each.sql)};
         const auto& column = table.columns[*index];
+        if (const auto* input = column.is_generated ? miscollated_input(feed, each) : nullptr)
+            return "column " + column.name + " of table " + table.name.text() +
+                   " is not computed as in the source, where " + input->name +
+                   " has the collation " +
+                   (input->collation.empty() ? "default" : input->collation) + "; drop " +
+                   column.name + ", change that collation, and add the column again as " + each.sql;
         if (column.is_generated ? known.checksum == now.checksum
                                 : !options_.writes(feed.stored.topic, each.name))
             continue;

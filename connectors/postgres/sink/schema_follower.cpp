@@ -89,7 +89,7 @@ database_result<void> schema_follower::define(table_feed& feed, const weir_recor
         if (done) done = drop_namesake(feed, *outline);
         if (done) done = follow_rename(feed, *outline, origin);
         if (done && is_followed(feed)) done = leave_former(feed, {*feed.outline, *outline});
-        if (done) done = detach_siblings(*outline);
+        if (done) done = detach_siblings(*outline, origin);
         // The definition of a relative may have altered the table.
         if (done && feed.table->writer) done = tables_.reload(*feed.table);
         if (done && is_followed(feed)) done = drop_expressions(feed, *outline);
@@ -259,17 +259,20 @@ database_result<void> schema_follower::redefine(table_feed& feed, std::string de
     return database_.store_table(feed.stored, "tables");
 }
 
-// A partition's columns are altered in its root, which must not reach the tables that have left it.
-database_result<void> schema_follower::detach_siblings(const table_outline& outline) {
-    if (outline.former_siblings.empty() || !is_partition(outline)) return {};
-    const auto& root = outline.parents->back();
+// Shared columns are altered in the topmost table, which must not reach the tables that have left
+// it.
+database_result<void> schema_follower::detach_siblings(const table_outline& outline,
+                                                       const std::string& origin) {
+    if (outline.former_siblings.empty()) return {};
+    const auto server = origin.substr(0, origin.find('/') + 1);
     for (auto* each : tables_.all_feeds()) {
-        if (!each->outline || !is_partition(*each->outline)) continue;
+        if (!each->outline || !each->outline->parents) continue;
         const auto kept = outline.former_siblings.find(each->outline->id);
-        if (kept == outline.former_siblings.end() ||
-            std::ranges::count(*each->outline->parents, root.id, &outline_parent::id) == 0)
-            continue;
-        if (auto done = keep_parents(*each, kept->second); !done) return done;
+        if (kept == outline.former_siblings.end()) continue;
+        auto done = tables_.find_note(*each);
+        if (done && each->noted->note.origin.starts_with(server))
+            done = keep_parents(*each, kept->second);
+        if (!done) return done;
     }
     return {};
 }

@@ -28,7 +28,7 @@ class schema_follower {
                                            const std::vector<shared_column_change>& changes);
     // Replaces the stored definition of a table that the definition of a relative has changed.
     database_result<void> redefine(table_feed& feed, std::string definition);
-    database_result<void> detach_siblings(const table_outline& outline);
+    database_result<void> detach_siblings(const table_outline& outline, const std::string& origin);
     database_result<void> leave_former(table_feed& feed, const outline_change& change);
     // Detaches the table from all but its nearest `count` parents.
     database_result<void> keep_parents(table_feed& feed, std::size_t count);

@@ -175,6 +175,15 @@ refusal table_tree::detach(const target_name& table) {
     return try_change(database_, unlink_statement(table, parent, bound), host_);
 }
 
+refusal table_tree::leave_all(const target_name& table) {
+    const auto links = links_of(table);
+    if (!links) return std::unexpected(links.error());
+    std::vector<std::string> statements;
+    for (const auto& each : *links)
+        statements.push_back(unlink_statement(table, each.parent, each.bound));
+    return links->empty() ? "" : try_change(database_, base::join(statements, "; "), host_);
+}
+
 refusal table_tree::drop(const target_table& table) {
     const auto keys = database_.session().query_row(
         "SELECT string_agg(format('ALTER TABLE %s DROP CONSTRAINT %I; ', conrelid::regclass, "
@@ -204,7 +213,8 @@ refusal table_tree::leave_former(const target_name& table, const outline_change&
     if (!change.now.parents || !options_.alters_tables() || !options_.names_parents()) return "";
     // The former table of this name was gone when its last definition was written.
     if (!change.before.parents)
-        return change.before.is_ordered && change.before.id != change.now.id ? detach(table) : "";
+        return change.before.is_ordered && change.before.id != change.now.id ? leave_all(table)
+                                                                             : "";
     if (change.before.parents == change.now.parents) return "";
     if (auto refused = rename_parents(change); refused != "") return refused;
     // The links of a parent are compared only while the table is still below it.

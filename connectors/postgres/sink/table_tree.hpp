@@ -57,6 +57,7 @@ class table_tree {
         std::string bound;
     };
     database_result<std::vector<link>> links_of(const target_name& table);
+    refusal leave_all(const target_name& table);
     refusal rename_parents(const outline_change& change);
     refusal drop_replaced(const outline_parent& parent);
     refusal create_parent(const target_table& child, const outline_parent& parent,

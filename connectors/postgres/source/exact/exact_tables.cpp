@@ -267,10 +267,11 @@ void exact_events::describe_family(const relation& table, table_definition& next
     for (auto& [name, state] : tables_)
         family.add(name, state.layout);
     if (joins) {
-        const auto is_behind = family.is_behind();
-        if (!is_behind) failure_ = is_behind.error();
-        next.awaits_siblings = is_behind == true;
-        return;
+        const auto state = family.compare();
+        if (!state) failure_ = state.error();
+        next.awaits_siblings = state == partition_family::state::behind;
+        next.is_first_partition = state == partition_family::state::empty;
+        if (!next.is_first_partition) return;
     }
     auto former_siblings = family.find_detached();
     if (!former_siblings) failure_ = former_siblings.error();
@@ -278,13 +279,34 @@ void exact_events::describe_family(const relation& table, table_definition& next
     for (const auto& [id, each] : family.siblings()) {
         if (each.layout->checksum.empty()) changed_.insert(*each.name);
     }
-    next.repairs_siblings = !next.is_certain && owe_siblings(family);
+    next.repairs_siblings = !joins && !next.is_certain && owe_siblings(family);
+}
+
+// A sink changes an inherited column in the topmost table that has it.
+void exact_events::describe_former_children(const table_layout& before, table_definition& next) {
+    if (before.id != next.id || !before.links.empty() || failure_ || !changes_layout(before, next))
+        return;
+    std::map<oid, table_layout*> children;
+    bool has_relatives = !before.parents.empty();
+    for (auto& [name, state] : tables_) {
+        auto& layout = state.layout;
+        if (layout.parents.empty() || !layout.links.empty() || layout.schema.empty()) continue;
+        has_relatives |= std::ranges::count(layout.parents, next.id) > 0;
+        if (layout.id != next.id) children[layout.id] = &layout;
+    }
+    if (!has_relatives || children.empty()) return;
+    auto found = find_former_children(*with_.opened.catalogue, children);
+    if (!found) failure_ = found.error();
+    if (found) next.former_siblings = std::move(*found);
+    for (const auto& each : next.former_siblings)
+        if (names_.contains(each.id)) changed_.insert(names_[each.id]);
 }
 
 void exact_events::adopt(const relation& table, table_definition next, const change_place& place) {
     auto& state = state_of(table);
     next.is_collation_ahead = has_collation_ahead(state.definition, next);
     describe_family(table, next, place);
+    describe_former_children(state.layout, next);
     if (changes_layout(state.layout, next)) {
         ++state.epoch;
         if (&state == passing_) pass_.abandon();
@@ -314,7 +336,7 @@ void exact_events::adopt(const relation& table, table_definition next, const cha
     state.definition = std::move(next);
     write_definition(table, place, false);
     state.definition.former_siblings.clear();
-    state.definition.repairs_siblings = false;
+    state.definition.repairs_siblings = state.definition.is_first_partition = false;
 }
 
 void exact_events::write_definition(const relation& table, const change_place& place,

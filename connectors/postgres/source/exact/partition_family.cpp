@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "base/text/lists.hpp"
 #include "connectors/postgres/source/exact/column_numbers.hpp"
 
 namespace weir::connectors::postgres {
@@ -61,30 +62,59 @@ database_result<std::vector<detached_table>> partition_family::find_detached() {
     return out;
 }
 
-database_result<bool> partition_family::is_behind() const {
-    std::vector<oid> ids;
-    // The newest are the least likely to be gone.
-    for (const auto& [id, each] : std::views::reverse(siblings_)) {
-        const bool has_columns = each.layout->types == own_.types &&
-                                 std::ranges::equal(each.layout->columns, own_.columns, {},
-                                                    &numbered_column::name, &numbered_column::name);
-        // After a survey, the order of the columns may be all that differs.
-        if ((has_columns || !partition_.is_streamed) && ids.size() < compared_siblings_max)
-            ids.push_back(id);
+database_result<partition_family::state> partition_family::compare() const {
+    // After a survey, the order of the columns may be all that differs.
+    const auto may_be_current = [&](const table_layout& each) {
+        return !partition_.is_streamed ||
+               (each.types == own_.types &&
+                std::ranges::equal(each.columns, own_.columns, {}, &numbered_column::name,
+                                   &numbered_column::name));
+    };
+    // The newest are the least likely to be gone, so they usually give the answer.
+    for (const auto count : {compared_siblings_max, siblings_.size()}) {
+        std::vector<oid> ids;
+        for (const auto& [id, each] : std::views::reverse(siblings_)) {
+            if (ids.size() < count) ids.push_back(id);
+        }
+        if (ids.empty()) break;
+        const auto places = read_places(catalogue_, ids);
+        if (!places) return std::unexpected(places.error());
+        bool is_any_below = false;
+        for (const auto& [id, now] : *places) {
+            if (std::ranges::count(now.parents, root_) == 0) continue;
+            is_any_below = true;
+            const auto& layout = *siblings_.at(id).layout;
+            const auto is_alive = [&](const numbered_column& each) {
+                return number_of_column(now.columns, each.name) == each.number;
+            };
+            if (may_be_current(layout) && std::ranges::all_of(layout.columns, is_alive))
+                return state::current;
+        }
+        if (is_any_below) return state::behind;
     }
-    if (ids.empty()) return !siblings_.empty();
-    const auto places = read_places(catalogue_, ids);
-    if (!places) return std::unexpected(places.error());
-    bool is_any_below = false;
-    for (const auto& [id, now] : *places) {
-        if (std::ranges::count(now.parents, root_) == 0) continue;
-        is_any_below = true;
-        const auto is_alive = [&](const numbered_column& each) {
-            return number_of_column(now.columns, each.name) == each.number;
-        };
-        if (std::ranges::all_of(siblings_.at(id).layout->columns, is_alive)) return false;
+    return state::empty;
+}
+
+database_result<std::vector<detached_table>> find_former_children(
+    sql_session& catalogue, const std::map<oid, table_layout*>& children) {
+    const auto ids =
+        base::join(children, ",", [](const auto& each) { return std::to_string(each.first); });
+    const auto found = catalogue.query(
+        "SELECT oid, ARRAY(SELECT inhparent FROM pg_inherits WHERE inhrelid = c.oid) AS parents "
+        "FROM pg_class c WHERE oid = ANY ($1::oid[])",
+        {"{" + ids + "}"});
+    if (!found) return std::unexpected(found.error());
+    std::vector<detached_table> out;
+    for (const auto& row : *found) {
+        auto& layout = *children.at(row.number<oid>("oid"));
+        const auto now = row.array("parents");
+        const auto stays = [&](oid id) { return std::ranges::count(now, std::to_string(id)) > 0; };
+        if (std::ranges::all_of(layout.parents, stays)) continue;
+        layout.parents.clear();
+        layout.checksum.clear();
+        out.push_back({layout.id, 0});
     }
-    return is_any_below || partition_.is_streamed;
+    return out;
 }
 
 }  // namespace weir::connectors::postgres

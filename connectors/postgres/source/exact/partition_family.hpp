@@ -13,6 +13,11 @@ const table_facts::ancestor* partition_root(const table_definition& table);
 std::optional<std::size_t> parents_below_new_link(const table_layout& layout,
                                                   const partition_links& now);
 
+// Finds the tables that no longer inherit from a parent, and removes all parents from their
+// layouts.
+database_result<std::vector<detached_table>> find_former_children(
+    sql_session& catalogue, const std::map<oid, table_layout*>& children);
+
 class partition_family {
   public:
     partition_family(const table_definition& partition, sql_session& catalogue);
@@ -28,8 +33,12 @@ class partition_family {
     // Finds the siblings that have left, and removes the lost parents from their layouts. Makes
     // all siblings repeat their definitions.
     database_result<std::vector<detached_table>> find_detached();
-    // Whether no sibling's definition shows the present columns of the root.
-    database_result<bool> is_behind() const;
+    enum class state : std::uint8_t {
+        empty,   // the root has no other partition
+        behind,  // no sibling's definition shows the root's present columns
+        current
+    };
+    database_result<state> compare() const;
 
   private:
     const table_definition& partition_;
