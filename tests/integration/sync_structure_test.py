@@ -444,6 +444,14 @@ def a_parent_changes_while_it_has_no_partition(sync):
 
 
 @full_scenario
+def a_table_is_renamed_and_dropped_at_once(sync):
+    sync.source("create table t(id int primary key); create table stays(id int primary key)")
+    sync.start(MIRROR).streaming()
+    follow(sync, "insert into t values (1)",
+           "alter table t rename to u; insert into u values (2); drop table u")
+
+
+@full_scenario
 def a_parent_that_only_the_target_has_is_reported(sync):
     sync.source(EVENTS + ROWS)
     sync.start(MIRROR).streaming()

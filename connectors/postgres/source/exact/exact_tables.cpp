@@ -20,10 +20,12 @@ std::string layout_name(const relation& table) {
     return table.schema + "." + table.table;
 }
 
-// Without columns.
+// Without columns. Its version tells the writer that it differs from the table's other names.
 relation relation_named(const std::string& name, const table_layout& layout) {
-    return {
+    relation out = {
         .id = layout.id, .schema = layout.schema, .table = name.substr(layout.schema.size() + 1)};
+    out.version = relation_version(out);
+    return out;
 }
 
 // A server that was made from a base backup has the same ids, but not the same slot.
