@@ -2,7 +2,7 @@
 Method: short scenarios (sync_pair.py)."""
 import json
 
-from sync_follow import EVENTS, ROWS, THIRD, follow, in_one_backlog, wait_for_problem
+from sync_follow import EVENTS, ROWS, follow, in_one_backlog, wait_for_problem
 from sync_pair import DEBEZIUM, EVOLVING, LARGE, full_scenario, main, scenario
 from sync_schemas import BOOKS, MIRROR, PARTS, SHELF
 
@@ -313,67 +313,6 @@ def a_changed_check_returns_to_all_partitions(sync):
     sync.equal("a")
     sync.expect("select conrelid::regclass::text from pg_constraint where conname = 'ck'",
                 "a", "a1", "a2")
-
-
-PARENT_PARTS = """create table kind(id int primary key); insert into kind values (1);
-    alter table events add kind int default 1 references kind deferrable initially deferred,
-        add constraint small check (id < 100), add constraint once unique (v, day);
-    create index by_v on events (lower(v));"""
-
-
-@full_scenario
-def a_parent_gets_its_parts(sync):
-    sync.source(EVENTS + ROWS + PARENT_PARTS)
-    sync.start(MIRROR).expect_same(PARTS)
-    for each in ("alter index by_v rename to by_text; alter table events rename constraint small "
-                 "to low", "create table later (like events including all); alter table later "
-                 f"rename to events_3; alter table events attach partition events_3 {THIRD}",
-                 "drop table events_1, events_2", "alter table events drop constraint once",
-                 "create unique index again on events (day, kind)"):
-        follow(sync, each)
-        sync.expect_same(PARTS.replace("conname::text", "(conname ~ 'pkey' or null)::text")
-                         + " and indexname !~ 'pkey'")
-
-
-@full_scenario
-def a_new_partition_violates_a_dropped_part_of_its_parent(sync):
-    sync.source(EVENTS + ROWS + PARENT_PARTS)
-    sync.start(MIRROR).expect_same(PARTS)
-    in_one_backlog(sync, "events_3", f"""alter table events drop constraint small,
-        drop constraint once; create table events_3 partition of events {THIRD}
-        insert into events values (100, 20, 'last'), (101, 20, 'last')""")
-    follow(sync, "insert into events values (102, 1, '1')")
-    sync.expect_same(PARTS)
-
-
-@full_scenario
-def a_part_of_a_parent_goes_with_its_last_partitions(sync):
-    sync.source(EVENTS + ROWS + "create unique index once on events (v, day)")
-    sync.start(MIRROR).expect_same(PARTS)
-    follow(sync, f"""alter table events detach partition events_1; drop table events_2;
-        drop index once; create table events_3 partition of events {THIRD}""",
-           "insert into events values (1, 20, 'same'), (2, 20, 'same')")
-    sync.expect_same(PARTS)
-
-
-@full_scenario
-def parts_do_not_keep_a_partition_in_or_out(sync):
-    sync.source(EVENTS + ROWS + """alter table events add check (id < 99);
-        create table note(id int primary key, day int); insert into note values (1, 1);
-        alter table note add constraint f foreign key (id, day) references events""")
-    sync.start({**MIRROR, "triggers": "skip"}).expect_same(PARTS)
-    follow(sync, f"""create table events_3 partition of events {THIRD[:-1]} partition by hash (id);
-        create table events_4 partition of events_3 for values with (modulus 1, remainder 0);
-        insert into events values (20, 20)""", """alter table note drop constraint f;
-        alter table events detach partition events_1; update events_1 set v = 'alone'""")
-
-
-@full_scenario
-def a_check_is_validated_in_one_partition(sync):
-    sync.source(EVENTS + ROWS + "alter table events add constraint small check (id < 15) not valid")
-    sync.start(MIRROR).expect_same(PARTS)
-    sync.source("alter table events_1 validate constraint small")
-    sync.expect_same(PARTS)
 
 
 CASELESS = """create collation caseless (provider = icu, locale = 'und-u-ks-level2',

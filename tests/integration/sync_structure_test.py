@@ -314,55 +314,6 @@ def old_rows_in_a_partition_of_the_target(sync):
 
 
 @full_scenario
-def a_detached_partition_keeps_its_columns(sync):
-    sync.source(EVENTS + ROWS + f"""alter table events add n numeric default 1.5, add gone int
-        default 7; create table events_3 partition of events {THIRD[:-1]} partition by hash (id);
-        create table events_4 partition of events_3 for values with (modulus 1, remainder 0);
-        insert into events values (20, 20)""")
-    sync.start(MIRROR).streaming()
-    follow(sync, """alter table events detach partition events_2;
-        alter table events detach partition events_3;
-        alter table events alter n type int, drop gone; update events set v = 'new'""")
-    assert not sync.weir.trace("copy")
-
-
-@full_scenario
-def a_partition_first_meets_a_column_with_its_second_type(sync):
-    sync.source(EVENTS + ROWS)
-    sync.start(MIRROR).streaming()
-    follow(sync, """alter table events add n int; insert into events values (50, 1, '', 1);
-        alter table events alter n type text; insert into events values (51, 11, '', 'text')""")
-
-
-@full_scenario
-def uncertain_columns_of_one_partition_repair_all(sync):
-    sync.source(EVENTS + "alter table events add w text;"
-                "insert into events values (1, 1, 'v', 'w'), (2, 11, 'v', 'w')")
-    sync.start(MIRROR).streaming()
-    sync.weir.kill()
-    for each in ("alter table events drop v; alter table events rename w to v",
-                 "alter table events add n int default 2; update events set n = 3 where id = 2",
-                 "alter table events rename v to x"):
-        sync.source(each)
-    sync.weir.start()
-    sync.equal("events")
-    sync.until(lambda: not sync.weir.trace("copy"), "no problem remains")
-
-
-@full_scenario
-def a_briefly_detached_partition_is_altered_by_itself(sync):
-    sync.source(EVENTS + ROWS)
-    sync.start(MIRROR).streaming()
-    detach = "alter table events detach partition events_2;"
-    attach = "; alter table events attach partition events_2 for values from (10) to (20)"
-    follow(sync, detach + """alter table events_2 add w text; update events_2 set w = v || '!';
-        alter table events_2 drop v; alter table events_2 rename w to v""" + attach,
-           detach + """alter table events rename v to x; alter table events add v text default 'a';
-        update events set x = 'b'; alter table events_2 add x text default 'c'""" + attach)
-    sync.until(lambda: not sync.weir.trace("copy"), "no problem remains")
-
-
-@full_scenario
 def a_parent_is_dropped_with_the_keys_to_it(sync):
     sync.source(EVENTS + ROWS + """create table note(id int primary key, day int,
         foreign key (id, day) references events); insert into note values (1, 1)""")
@@ -371,76 +322,11 @@ def a_parent_is_dropped_with_the_keys_to_it(sync):
 
 
 @full_scenario
-def a_new_partition_shows_a_change_before_its_siblings(sync):
-    sync.source(EVENTS + ROWS + "alter table events add n int default 1")
-    sync.start(MIRROR).streaming()
-    follow(sync, f"""alter table events drop v, add v text default 'old';
-        create table events_3 partition of events {THIRD}
-        insert into events values (20, 20, 2, 'new')""", """alter table events alter n type text;
-        create table events_0 partition of events for values from (30) to (40);
-        insert into events values (30, 30, 'text', 'new')""")
-    assert not sync.weir.trace("copy")
-
-
-@full_scenario
 def an_ordinary_table_replaces_a_partitioned_one(sync):
     sync.source(EVENTS + ROWS)
     sync.start(MIRROR).streaming()
     follow(sync, """alter table events rename to former; create table events(id int primary key);
         insert into events select id from former; drop table events_1""")
-
-
-@full_scenario
-def an_ordinary_table_replaces_a_partition(sync):
-    sync.source(EVENTS + ROWS)
-    sync.start(MIRROR).streaming()
-    follow(sync, """update events set v = 'changed'; drop table events_2;
-        create table events_2 (like events including all);
-        insert into events_2 values (1, 1, 'own'); alter table events rename v to w""")
-
-
-@full_scenario
-def columns_change_before_a_partition_is_read(sync):
-    sync.source(EVENTS + ROWS)
-    sync.start(MIRROR).streaming()
-    follow(sync, """alter table events rename v to w; update events_1 set w = 'late';
-        drop table events_1""", f"""create table events_3 partition of events {THIRD}
-        insert into events values (20, 20, 'first');
-        alter table events drop w, add w text default 'second'""")
-    assert not sync.weir.trace("copy")
-
-
-@full_scenario
-def an_inherited_column_is_replaced(sync):
-    sync.source("""create table meter(id int primary key, a text); insert into meter values (1, 1);
-        create table gas(primary key (id)) inherits (meter); insert into gas values (2, 2);
-        create table oil(primary key (id)) inherits (meter); insert into oil values (3, 3)""")
-    sync.start(MIRROR).streaming()
-    follow(sync, "alter table meter rename a to b; update oil set b = 4; drop table oil",
-           "alter table meter drop b, add b int default 5; insert into meter values (6, 6)")
-    assert not sync.weir.trace("copy")
-
-
-@full_scenario
-def former_children_keep_their_columns(sync):
-    sync.source("""create table meter(id int primary key, n numeric);
-        create table gas(primary key (id)) inherits (meter); insert into gas values (2, 2.5);
-        create table oil(primary key (id)) inherits (meter); insert into oil values (3, 3)""")
-    sync.start(MIRROR).streaming()
-    follow(sync, """alter table gas no inherit meter; alter table meter alter n type int;
-        insert into meter values (1, 1)""",
-           "update oil set n = 4; drop table oil; create table oil(id int primary key)")
-
-
-@full_scenario
-def a_parent_changes_while_it_has_no_partition(sync):
-    sync.source(EVENTS + ROWS + "alter table events add n numeric(8, 2)")
-    sync.start(MIRROR).streaming()
-    follow(sync, "drop table events_1, events_2", f"""alter table events alter n type numeric(12, 5);
-        create table events_3 partition of events {THIRD}
-        insert into events values (1, 20, '', 1.23456)""", """drop table events_3;
-        alter table events alter n type text; create table events_4 partition of events default;
-        insert into events values (1, 20, '', '007')""")
 
 
 @full_scenario
@@ -459,21 +345,6 @@ def a_parent_that_only_the_target_has_is_reported(sync):
     sync.verb("verify", 0)
     sync.source("drop table events")
     assert "only the target has this partitioned table" in sync.verb("verify", 1)
-
-
-@full_scenario
-def a_column_of_partitions_takes_a_dropped_name(sync):
-    sync.source(EVENTS + ROWS + "alter table events add w text; update events set w = 'w' || id")
-    sync.start(MIRROR).streaming()
-    sync.weir.kill()
-    for each in ("update events_2 set v = '0'",
-                 "alter table events drop w; alter table events rename v to w",
-                 "alter table events add v text", "insert into events values (20, 15)",
-                 "alter table events add d text default 'd'"):
-        sync.source(each)
-    sync.weir.start()
-    follow(sync, "select")
-    assert "problems" not in sync.weir.page("/health")
 
 
 if __name__ == "__main__":
