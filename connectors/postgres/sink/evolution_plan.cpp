@@ -185,7 +185,8 @@ class evolution_planner {
             if (without_public(type) == without_public(each.declared_type)) continue;
             const auto change = "ALTER TABLE " + in_.parent->owner_of(each) + " ALTER COLUMN " +
                                 each.quoted + " TYPE " + type;
-            out_.steps.push_back({{change, change + " USING " + each.quoted + "::text::" + type}});
+            auto cast = change + " USING " + each.quoted;
+            out_.steps.push_back({{change, cast.append("::text::").append(type)}});
         }
     }
 

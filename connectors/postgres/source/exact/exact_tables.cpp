@@ -265,9 +265,16 @@ void exact_events::describe_family(const relation& table, table_definition& next
         write_event(table, definition_json(alone, with_.settings.events.field_names), place);
         joins = true;
     }
+    const auto is_excluded = [&](const std::string& name, const table_layout& layout) {
+        return !layout.schema.empty() &&
+               !with_.settings.tables.captures(layout.schema, relation_named(name, layout).table);
+    };
     partition_family family(next, *with_.opened.catalogue);
-    for (auto& [name, state] : tables_)
-        family.add(name, state.layout);
+    for (auto& [name, state] : tables_) {
+        // A table that is no longer captured would never get the awaited definition.
+        if (state.definition.id != 0 || !is_excluded(name, state.layout))
+            family.add(name, state.layout);
+    }
     if (joins) {
         const auto state = family.compare();
         if (!state) failure_ = state.error();
@@ -300,8 +307,9 @@ void exact_events::describe_former_children(const table_layout& before, table_de
     auto found = find_former_children(*with_.opened.catalogue, children);
     if (!found) failure_ = found.error();
     if (found) next.former_siblings = std::move(*found);
-    for (const auto& each : next.former_siblings)
+    for (const auto& each : next.former_siblings) {
         if (names_.contains(each.id)) changed_.insert(names_[each.id]);
+    }
 }
 
 void exact_events::adopt(const relation& table, table_definition next, const change_place& place) {
