@@ -330,6 +330,17 @@ def an_ordinary_table_replaces_a_partitioned_one(sync):
 
 
 @full_scenario
+def partitions_are_gone_when_their_parent_is_replaced(sync):
+    sync.both(EVENTS.replace("id int", "id serial"))
+    sync.source(ROWS)
+    sync.start(MIRROR).streaming()
+    follow(sync, """update events set v = 'last'; create table plain(id int primary key);
+        insert into plain select id from events; drop table events;
+        alter table plain rename to events; insert into events values (99)""")
+    assert not sync.weir.trace("copy")
+
+
+@full_scenario
 def a_table_is_renamed_and_dropped_at_once(sync):
     sync.source("create table t(id int primary key); create table stays(id int primary key)")
     sync.start(MIRROR).streaming()

@@ -247,4 +247,20 @@ def renamed_columns_in_exact_format(views):
     views.commit("delete from items where id = 2")
 
 
+@full_scenario
+def a_renamed_table_is_a_problem(views):
+    views.source(ITEMS)
+    views.capture = {"format": "exact"}
+    sums = views.add("sums", "kind", SUMS)
+    views.run()
+    views.agree()
+    views.source("alter table items rename to things")
+    views.until(lambda: "was dropped, renamed" in str(views.problems(sums)), "the problem")
+    views.crash_weir()
+    views.until(lambda: "was dropped, renamed" in str(views.problems(sums)), "it lasts")
+    views.source("alter table things rename to items")
+    views.until(lambda: not views.problems(sums), "the problem ends")
+    views.commit("delete from items where id = 2")
+
+
 main()

@@ -68,6 +68,10 @@ std::expected<bool, data::stream_error> view_run::learn(std::size_t index,
     if (!value.error.empty()) return std::unexpected(value.failure());
     auto& tracker = input.tracker;
     if (is_change(value, 's') && value.event != nullptr) {
+        const auto* definition = sql::json_member(*value.event, "definition");
+        const bool is_removed =
+            definition != nullptr && sql::json_member(*definition, "removed") != nullptr;
+        if (std::exchange(input.is_removed, is_removed) != is_removed) state.is_described = false;
         const bool has_changed = tracker.history.take_definition(*value.event);
         if (const auto planned = has_changed ? builder.replan(index) : result<void>(); !planned)
             return fatal(planned.error());
@@ -388,6 +392,12 @@ std::string view_run::problem() const {
                 "still be in the result; {}; if no row was deleted, set on_gap = \"accept\" "
                 "instead",
                 state.topics[index], state.reload_advice(index));
+        if (input.is_removed && !state.definition.accepts_gaps())
+            return fmt::format(
+                "the table of \"{}\" was dropped, renamed or partitioned, so the result keeps its "
+                "last rows; read the new topic (for a partitioned table, set "
+                "publish.via.partition.root), or set on_gap = \"accept\"",
+                state.topics[index]);
         if (auto counted = counted_change_problem(state, index); !counted.empty()) return counted;
         if (auto moved = moved_times_problem(state, index); !moved.empty()) return moved;
     }

@@ -131,6 +131,11 @@ void view_state::write_ledger(std::string& to) const {
         append_bytes(text, to);
         append_number(closed_us, to);
     }
+    name_list removed;
+    for (const auto& each : inputs) {
+        if (each.is_removed) removed.push_back(topic_of(each));
+    }
+    if (!removed.empty()) append_names(removed, to);
 }
 
 void view_state::read_ledger(value_reader& from) {
@@ -164,6 +169,9 @@ void view_state::read_ledger(value_reader& from) {
         const std::string text(from.bytes());
         ledger.former_windows[text] = from.number();
     }
+    const auto removed = from.rest().empty() ? name_list() : read_names(from);
+    for (auto& each : inputs)
+        each.is_removed = has_name(removed, topic_of(each));
 }
 
 result<void> view_state::read_stored(std::string_view description) {

@@ -51,6 +51,7 @@ struct view_input {
     bool has_lost_rows = false;     // to a change of the key, and no truncate has followed
     bool has_closed_event = false;  // the current replay has read an event whose window is closed
     bool has_moved_times = false;   // an edit has changed the times of its events
+    bool is_removed = false;        // the source has no table for this topic any more
     name_list time_columns;         // that those times were computed from at the last step
     std::string time_text;          // their expressions; empty: not known
     // Both as before the edit that has moved the times; see moved_times.cpp.

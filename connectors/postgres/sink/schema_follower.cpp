@@ -26,6 +26,20 @@ bool is_partition(const table_outline& outline) {
     return outline.parents && !outline.parents->empty() && !outline.parents->front().bound.empty();
 }
 
+// Whether the table was below a partitioned table of this name with another OID. The last
+// definition of a table that was gone by then has neither parents nor parts.
+bool was_partition_of_other(const table_outline& table, const target_name& name, std::int64_t id) {
+    if (!table.parents) return table.is_ordered && table.id != id && !table.parts;
+    return std::ranges::any_of(*table.parents, [&](const outline_parent& each) {
+        return each.id != id && each.name == name && !each.partitioning.empty();
+    });
+}
+
+std::unexpected<database_error> replaced_parent(const table_feed& feed) {
+    return obstacle("the source has replaced the partitioned table " + feed.stored.source.text() +
+                    " by an ordinary one; rename or drop " + feed.table->name.text());
+}
+
 std::string primary_key_name(const sink_table& table) {
     const auto* key = table.writer ? table.writer->table().primary_key() : nullptr;
     return key == nullptr ? "" : key->constraint;
@@ -292,32 +306,38 @@ database_result<void> schema_follower::keep_parents(table_feed& feed, std::size_
 database_result<void> schema_follower::drop_namesake(table_feed& feed,
                                                      const table_outline& outline) {
     if (!options_.follows_columns() || !options_.names_parents() || !outline.is_exact) return {};
-    if (!feed.table->writer || !feed.table->writer->table().is_partitioned) return {};
-    const auto is_namesake = [&](const outline_parent& each) {
-        return each.id != outline.id && each.name == feed.stored.source &&
-               !each.partitioning.empty();
-    };
-    bool is_replaced = std::ranges::count(dropped_parents_, feed.table->name) > 0;
-    for (auto* each : tables_.all_feeds()) {
-        if (!each->outline || !is_partition(*each->outline)) continue;
-        const auto& parents = *each->outline->parents;
-        const auto parent = std::ranges::find_if(parents, is_namesake);
-        if (parent == parents.end()) continue;
-        is_replaced = true;
-        if (!options_.mirrors()) break;
-        if (auto done = keep_parents(*each, static_cast<std::size_t>(parent - parents.begin()));
-            !done)
-            return done;
-    }
-    if (!is_replaced) return {};
+    // The sink may have created a parent of this name since it last looked.
+    auto done = feed.table->writer ? tables_.refresh(*feed.table) : tables_.reload(*feed.table);
+    if (!done || !feed.table->writer || !feed.table->writer->table().is_partitioned) return done;
     const auto family = tree_.family_of(feed.table->name.quoted());
     if (!family) return std::unexpected(family.error());
+    std::vector<table_feed*> partitions;
+    for (auto* each : tables_.all_feeds()) {
+        if (each->table != feed.table && each->outline &&
+            std::ranges::count(*family, each->table->name) > 0 &&
+            was_partition_of_other(*each->outline, feed.stored.source, outline.id))
+            partitions.push_back(each);
+    }
+    if (partitions.empty() && std::ranges::count(dropped_parents_, feed.table->name) == 0)
+        return {};
+    if (!options_.mirrors()) return replaced_parent(feed);
+    for (auto* each : partitions) {
+        const auto parents = each->outline->parents.value_or(std::vector<outline_parent>());
+        const auto parent = std::ranges::find(parents, feed.stored.source, &outline_parent::name);
+        done = parents.empty()
+                   ? as_obstacle(tree_.detach(each->table->name))
+                   : keep_parents(*each, static_cast<std::size_t>(parent - parents.begin()));
+        each->table->is_outdated = true;
+        if (!done) return done;
+    }
     // A partition that is left may be the user's.
-    if (family->size() > 1 || !options_.mirrors())
-        return obstacle("the source has replaced the partitioned table " +
-                        feed.stored.source.text() + " by an ordinary one; rename or drop " +
-                        feed.table->name.text());
-    auto done = as_obstacle(tree_.drop(feed.table->writer->table()));
+    const auto left = database_.session().query(
+        "SELECT FROM pg_partition_tree($1::oid) JOIN pg_class c ON c.oid = relid WHERE relkind <> "
+        "'p'",
+        {std::to_string(feed.table->writer->table().id)});
+    if (!left) return std::unexpected(left.error());
+    if (!left->empty()) return replaced_parent(feed);
+    done = as_obstacle(tree_.drop(feed.table->writer->table()));
     return done ? tables_.reload(*feed.table) : done;
 }
 
@@ -476,7 +496,11 @@ database_result<void> schema_follower::drop_parents() {
         if (!family) return std::unexpected(family.error());
         // A partition of it may still wait for its removal.
         if (family->size() > 1 && !obstacle_.empty()) dropped_parents_.push_back(parent);
-        if (family->size() != 1 || is_name_of_parent(parent)) continue;
+        const bool is_written = std::ranges::any_of(tables_.all_feeds(), [&](const auto* each) {
+            return each->table->name == parent && is_followed(*each) &&
+                   each->noted->note.removed.empty();
+        });
+        if (family->size() != 1 || is_written || is_name_of_parent(parent)) continue;
         const auto table = read_target_table(database_.session(), parent);
         if (!table) return std::unexpected(table.error());
         if (!*table || !(*table)->is_partitioned) continue;

@@ -10,6 +10,18 @@
 namespace weir::connectors::postgres {
 namespace {
 
+// The statements that drop the foreign keys to a table, and free its sequences that other tables
+// use.
+constexpr auto release_query = R"(
+SELECT string_agg(sql, '') AS sql FROM (
+  SELECT format('ALTER TABLE %s DROP CONSTRAINT %I; ', conrelid::regclass, conname) AS sql
+  FROM pg_constraint WHERE confrelid = $1::oid AND conparentid = 0
+  UNION SELECT format('ALTER SEQUENCE %s OWNED BY NONE; ', seqrelid::regclass) FROM pg_depend own
+  JOIN pg_sequence ON seqrelid = own.objid AND own.classid = 'pg_class'::regclass
+  JOIN pg_depend used ON used.refobjid = seqrelid AND used.classid = 'pg_attrdef'::regclass
+  JOIN pg_attrdef d ON d.oid = used.objid AND adrelid <> $1::oid
+  WHERE own.refclassid = 'pg_class'::regclass AND own.refobjid = $1::oid AND own.deptype = 'a') s)";
+
 std::string alter_table(const target_name& table) {
     return "ALTER TABLE " + table.quoted() + " ";
 }
@@ -185,12 +197,10 @@ refusal table_tree::leave_all(const target_name& table) {
 }
 
 refusal table_tree::drop(const target_table& table) {
-    const auto keys = database_.session().query_row(
-        "SELECT string_agg(format('ALTER TABLE %s DROP CONSTRAINT %I; ', conrelid::regclass, "
-        "conname), '') AS sql FROM pg_constraint WHERE confrelid = $1::oid AND conparentid = 0",
-        {std::to_string(table.id)});
-    if (!keys) return std::unexpected(keys.error());
-    return try_change(database_, keys->string("sql") + "DROP TABLE " + table.name.quoted(), host_);
+    const auto before = database_.session().query_row(release_query, {std::to_string(table.id)});
+    if (!before) return std::unexpected(before.error());
+    return try_change(database_, before->string("sql") + "DROP TABLE " + table.name.quoted(),
+                      host_);
 }
 
 // Renames only partitioned parents. An inheritance parent is renamed by its own definition event.
