@@ -231,5 +231,26 @@ def a_rebuilt_key_causes_no_back_fill(sync):
     assert "had its key replaced" not in sync.weir.log()
 
 
+@full_scenario
+def a_new_key_column_takes_the_former_name(sync):
+    sync.source("create table t(id int primary key, v text); insert into t values (1, 1), (2, 2)")
+    sync.start(MIRROR).streaming()
+    sync.apply("t", """alter table t add n bigint; update t set n = id + 100; alter table t drop id;
+        alter table t rename n to id; alter table t add primary key (id)""")
+
+
+@full_scenario
+def a_new_label_is_renamed_at_once(sync):
+    sync.source("""create type mood as enum ('a'); create table t(id int primary key, m mood);
+        insert into t values (1, 'a')""")
+    sync.start(MIRROR).streaming()
+    sync.weir.kill()
+    for each in ("alter type mood add value 'typo'", "update t set m = 'typo'",
+                 "alter type mood rename value 'typo' to 'z'"):
+        sync.source(each)
+    sync.weir.start()
+    sync.equal("t")
+
+
 if __name__ == "__main__":
     main()

@@ -397,6 +397,14 @@ std::string_view reason_to_read(const table_layout& before, const table_definiti
     return {};
 }
 
+bool replaces_key_column(const table_layout& before, const table_definition& now) {
+    if (before.id != now.id || before.key != now.key) return false;
+    return std::ranges::any_of(now.columns, [&](const defined_column& each) {
+        return std::ranges::count(now.key, each.name) > 0 &&
+               number_of_column(before.columns, each.name) != each.number;
+    });
+}
+
 bool has_collation_ahead(const table_definition& before, const table_definition& now) {
     return now.is_streamed && std::ranges::any_of(now.columns, [&](const defined_column& each) {
                if (!each.is_nondeterministic) return false;

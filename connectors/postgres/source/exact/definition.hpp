@@ -80,6 +80,8 @@ void adopt_layout(table_layout& layout, const table_definition& now);
 // if it can. The text continues "table NAME ".
 std::string_view reason_to_read(const table_layout& before, const table_definition& now);
 
+// Whether a key column has kept its name, but may be another column with other values.
+bool replaces_key_column(const table_layout& before, const table_definition& now);
 // Whether `now` has a nondeterministic collation that the stream may not have reached.
 bool has_collation_ahead(const table_definition& before, const table_definition& now);
 

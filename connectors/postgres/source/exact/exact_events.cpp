@@ -41,6 +41,7 @@ void exact_events::prepare_row(const binding& bound, const row_change& row,
     }
     if (std::exchange(has_added_label_, false) || has_new_null || bound.table->written_us == 0)
         write_definition(*row.of, place, true);
+    if (std::exchange(has_renamed_label_, false)) owe(*row.of, "had an enum label renamed");
 }
 
 void exact_events::check_labels(defined_column& column, std::string_view text, int array_levels) {

@@ -120,6 +120,7 @@ class exact_events {
     parts_by_table parts_;
     std::optional<table_facts> live_;  // of the last Relation message
     bool has_added_label_ = false;
+    bool has_renamed_label_ = false;  // the catalog no longer has a label of the row
     arena scratch_;
 
     std::optional<lsn> surveyed_at_;

@@ -219,6 +219,12 @@ bool exact_events::define_if_current(const table_facts& table, const change_plac
 void exact_events::repair(const relation& table, const table_definition& next,
                           const change_place& place) {
     const auto& before = state_of(table).layout;
+    if (replaces_key_column(before, next) && can_back_fill(table)) {
+        // Rows with the former key may still follow, so the truncate must wait for the back-fill.
+        owe(table, "has a new key column");
+        set_owed(layout_name(table), owed_repair::truncate_and_back_fill);
+        return with_.on_owed(table);
+    }
     const auto reason = reason_to_read(before, next);
     if (reason.empty()) return;
     const bool has_other_key = before.key != next.key && can_back_fill(table);
@@ -377,6 +383,7 @@ void exact_events::add_label(defined_column& column, std::string_view label) {
     used.emplace_back(label);
     if (const auto found = with_.types.find(column.enum_id); found != with_.types.end())
         column.labels = found->second.labels;
+    has_renamed_label_ |= std::ranges::count(column.labels, label) == 0;
     for (const auto& each : used) {
         if (std::ranges::count(column.labels, each) == 0) column.labels.push_back(each);
     }
