@@ -23,6 +23,9 @@ inline std::string sql_name(const relation& table) {
     return connection::identifier(table.schema) + "." + connection::identifier(table.table);
 }
 
+// As a parameter of the type oid[].
+std::string oid_array(const std::vector<oid>& ids);
+
 struct server_facts {
     std::int32_t version = 0;     // 150018
     std::string version_text;     // "15.18"

@@ -86,13 +86,6 @@ listed_table listed_from(const named_row& row) {
     return out;
 }
 
-string oid_array(const std::vector<table_facts>& tables) {
-    string out = "{";
-    for (const auto& each : tables)
-        out += (out.size() == 1 ? "" : ",") + std::to_string(each.of.id);
-    return out + "}";
-}
-
 using tables_by_id = std::unordered_map<oid, table_facts*>;
 
 database_result<void> read_sizes(sql_session& on, const string& ids, const tables_by_id& into) {
@@ -331,9 +324,11 @@ database_result<void> read_keys(sql_session& on, const string& ids, const tables
 database_result<void> read_details(sql_session& on, std::vector<table_facts>& tables) {
     if (tables.empty()) return {};
     tables_by_id by_id;
+    std::vector<oid> oids;
+    oids.reserve(tables.size());
     for (auto& each : tables)
-        by_id.emplace(each.of.id, &each);
-    const auto ids = oid_array(tables);
+        by_id.emplace(oids.emplace_back(each.of.id), &each);
+    const auto ids = oid_array(oids);
     for (auto* read :
          {read_sizes, read_columns, read_keys, read_labels, read_file_writers, read_ancestors}) {
         if (auto done = read(on, ids, by_id); !done) return done;
@@ -342,6 +337,10 @@ database_result<void> read_details(sql_session& on, std::vector<table_facts>& ta
 }
 
 }  // namespace
+
+string oid_array(const std::vector<oid>& ids) {
+    return "{" + base::join(ids, ",", [](oid each) { return std::to_string(each); }) + "}";
+}
 
 database_result<std::vector<table_facts>> read_tables(sql_session& on,
                                                       const table_choice& captures) {
@@ -387,13 +386,12 @@ database_result<std::optional<table_facts>> read_table(sql_session& on, oid id) 
 
 database_result<std::map<oid, partition_place>> read_places(sql_session& on,
                                                             const std::vector<oid>& tables) {
-    const auto ids = base::join(tables, ",", [](oid each) { return std::to_string(each); });
     const auto got = on.query(
         "SELECT c.oid, ARRAY(SELECT relid::oid FROM pg_partition_ancestors(c.oid) WHERE relid <> "
         "c.oid) AS parents, ARRAY(SELECT attnum || ' ' || attname FROM pg_attribute WHERE attrelid "
         "= c.oid AND attnum > 0 AND NOT attisdropped) AS columns, " +
             string(links_column) + "FROM pg_class c WHERE c.oid = ANY ($1::oid[])",
-        {"{" + ids + "}"});
+        {oid_array(tables)});
     if (!got) return std::unexpected(got.error());
     std::map<oid, partition_place> out;
     for (const auto& row : *got) {

@@ -1,6 +1,6 @@
 #include "connectors/postgres/database/table_parts.hpp"
 
-#include "base/text/lists.hpp"
+#include "connectors/postgres/database/catalogue.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -52,8 +52,7 @@ WHERE sql IS NOT NULL ORDER BY kind, name COLLATE "C")";
 }  // namespace
 
 database_result<parts_by_table> read_table_parts(sql_session& on, const std::vector<oid>& tables) {
-    const auto ids = base::join(tables, ",", [](oid each) { return std::to_string(each); });
-    const auto found = on.query(parts_query, {"{" + ids + "}"});
+    const auto found = on.query(parts_query, {oid_array(tables)});
     if (!found) return std::unexpected(found.error());
     parts_by_table out;
     for (const auto each : tables)

@@ -75,7 +75,7 @@ void constraint_keeper::note_suspended(table_feed& feed, const std::string& name
     tables_.notes().note_change(*feed.noted);
 }
 
-// A partition's own NOT NULL must not take those of its siblings with it.
+// Alters the parent only if the partition inherits NOT NULL, because that affects all siblings.
 refusal constraint_keeper::allow_null(const target_table& table, const target_column& column) {
     const auto change = " ALTER COLUMN " + column.quoted + " DROP NOT NULL";
     auto refused = try_change(database_, table, "ALTER TABLE " + table.reference + change, host_);

@@ -69,22 +69,24 @@ class evolution_planner {
     std::string described(const outline_column& column) const {
         return "column " + column.name + " of table " + in_.name.text();
     }
-    // Its collation decides the bounds, and cannot be set later.
+    // The collation of such a column affects the partition bounds, and cannot be changed later.
     bool is_in_partition_key(const outline_column& column) const {
         return in_.now.parents && std::ranges::any_of(*in_.now.parents, [&](const auto& each) {
                    return each.partitioning.contains(column.name);
                });
     }
-    std::string declaration(const outline_column& column) const {
+    // The COLLATE clause of a new column; may be empty.
+    std::string collation_of(const outline_column& column) const {
+        if (column.collation.empty()) return "";
+        auto clause = " COLLATE " + column.collation;
         const bool is_mirror = in_.mode == evolution_mode::mirror;
-        const bool is_collated =
-            !column.collation.empty() &&
-            (is_in_partition_key(column)
-                 ? is_mirror || in_.has_collation(column.collation)
-                 : is_mirror && column.nondeterministic != nondeterminism::later &&
-                       in_.has_collation(column.collation));
-        return quote(column.name) + " " + in_.type_of(column) +
-               (is_collated ? " COLLATE " + column.collation : "");
+        if (is_in_partition_key(column))
+            return is_mirror || in_.has_collation(column.collation) ? clause : "";
+        if (!is_mirror || column.nondeterministic == nondeterminism::later) return "";
+        return in_.has_collation(column.collation) ? clause : "";
+    }
+    std::string declaration(const outline_column& column) const {
+        return quote(column.name) + " " + in_.type_of(column) + collation_of(column);
     }
     std::string key_constraint(bool has_primary_key) const {
         const bool is_primary =
@@ -176,7 +178,7 @@ class evolution_planner {
         }
     }
 
-    // The source may have changed them while the parent had no partition.
+    // The source may have changed the parent's column types while it had no partition.
     void retype_parent() {
         for (const auto& each : in_.parent->columns) {
             const auto* column = in_.now.find(each.name);
@@ -487,7 +489,8 @@ class evolution_planner {
     // A default that is not volatile fills the old rows without a rewrite.
     void add_column(const outline_column& column) {
         const auto type = in_.type_of(column);
-        const auto plain = alter_ + "ADD COLUMN " + declaration(column);
+        const auto plain =
+            alter_ + "ADD COLUMN " + quote(column.name) + " " + type + collation_of(column);
         if (!column.missing) return add(plain);
         out_.steps.push_back({{plain + " DEFAULT current_setting('weir.missing')::" + type + "; " +
                                alter_ + "ALTER COLUMN " + quote(column.name) + " DROP DEFAULT"},

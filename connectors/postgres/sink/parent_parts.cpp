@@ -49,7 +49,7 @@ std::optional<table_part> parent_parts::common_part(const table_part& part) cons
     return out;
 }
 
-// Only the definitions of its partitions would show that the source drops such a part.
+// Without a partition that has the part, the sink would not learn when the source drops it.
 database_result<void> parent_parts::release(const table_outline& former) {
     if (!options_.mirrors() || !options_.names_parents() || !former.parts) return {};
     // Foreign keys come last among the parts, and must go before the indexes that they need.

@@ -70,7 +70,7 @@ refusal part_builder::drop_outdated(table_feed& feed) {
     return "";
 }
 
-// A column whose source has never had a collation keeps the one that the user has given it.
+// Changes only the columns for which the source has set a collation, so that the user's own stay.
 refusal part_builder::collate(table_feed& feed, bool only_keys) {
     const auto& table = feed.table->writer->table();
     const auto outline = as_configured(*feed.outline, options_, feed.stored.topic);

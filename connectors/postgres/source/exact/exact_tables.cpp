@@ -2,7 +2,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/text/lists.hpp"
 #include "base/time/clock.hpp"
 #include "connectors/postgres/source/events/record_names.hpp"
 #include "connectors/postgres/source/exact/exact_events.hpp"
@@ -20,7 +19,7 @@ std::string layout_name(const relation& table) {
     return table.schema + "." + table.table;
 }
 
-// Without columns. Its version tells the writer that it differs from the table's other names.
+// Without columns. The writer caches by OID and version, so each name needs its own version.
 relation relation_named(const std::string& name, const table_layout& layout) {
     relation out = {
         .id = layout.id, .schema = layout.schema, .table = name.substr(layout.schema.size() + 1)};
@@ -43,14 +42,13 @@ struct former_place {
 // Nothing if a table that can be captured has the name, and is merely not among `tables`.
 database_result<std::optional<table_removal>> find_removal(sql_session& on, const relation& table,
                                                            const former_place& place) {
-    const auto parents = base::join(place.parents, ",", [](oid id) { return std::to_string(id); });
     const auto found = on.query_row(
         "SELECT EXISTS (SELECT FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace "
         "WHERE nspname = $1 AND relname = $2 AND (relkind = 'r' OR c.oid = $3::oid OR relkind = "
         "'p' AND $5::bool)) AS is_named, NOT EXISTS (SELECT FROM pg_class WHERE oid = $3::oid) AS "
         "is_dropped, ARRAY(SELECT id FROM unnest($4::oid[]) id WHERE NOT EXISTS (SELECT FROM "
         "pg_class WHERE oid = id)) AS parents",
-        {table.schema, table.table, std::to_string(table.id), "{" + parents + "}",
+        {table.schema, table.table, std::to_string(table.id), oid_array(place.parents),
          place.via_root ? "t" : "f"});
     if (!found) return std::unexpected(found.error());
     if (found->is_true("is_named")) return std::nullopt;
