@@ -52,6 +52,8 @@ constexpr std::pair<std::string_view, caveat> logical_caveats[] = {
 // Every record repeats the labels of its enums.
 constexpr std::size_t labels_bytes_max = 512;
 
+}  // namespace
+
 column_type column_type_of(const schema& of) {
     const bool is_array = of.type == WEIR_ARRAY && of.item != nullptr;
     const auto& element = is_array ? *of.item : of;
@@ -80,8 +82,6 @@ column_type column_type_of(const schema& of) {
     }
     return {.is = encoding::text, .is_array = out.is_array, .differs = caveat::order};
 }
-
-}  // namespace
 
 encoding encoding_of(const schema& of) {
     for (const auto& [name, is] : logical_types) {

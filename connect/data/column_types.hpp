@@ -149,6 +149,7 @@ struct row_types {
 
 // By the schema's name and type, without its hints.
 encoding encoding_of(const schema& of);
+column_type column_type_of(const schema& of);
 // The fields of a struct; for a Debezium event, those of its row.
 row_types types_of(const schema& of);
 // The reverse of types_of(), without the role. Only the hints of the fields describe the values.

@@ -4,7 +4,7 @@ weir_library(weir_worker_core core/supervision.cpp core/offset_tracker.cpp core/
   COLD core/cut_format.cpp core/step_schedule.cpp core/silence.cpp core/memory_ledger.cpp
        core/commit_mark.cpp
        core/table_topics.cpp core/offset_note.cpp core/change_lists.cpp
-       core/row_comparison.cpp core/sql_stamp.cpp core/key_form.cpp
+       core/row_comparison.cpp core/sql_stamp.cpp core/key_form.cpp core/key_notations.cpp
   LINK weir_base weir_json)
 weir_library(weir_worker plugin_task.cpp task_metrics.cpp used_topics.cpp
   dead_letter_writer.cpp record_decoder.cpp record_encoder.cpp record_failure.cpp sink_reader.cpp

@@ -131,9 +131,10 @@ std::string_view record_encoder::routed_topic(weir_text topic) {
     return component_.is_from_rest && is_reserved ? "" : name;
 }
 
-void record_encoder::push(const kafka::record& what) {
+void record_encoder::push(const kafka::record& what, const weir_schema* key_schema) {
     out_bytes_ += (what.key ? what.key->size() : 0) + (what.value ? what.value->size() : 0);
     out_.push_back(what);
+    key_schemas_.push_back(key_schema);
 }
 
 errors::origin record_encoder::origin_of(const weir_record& from) const {
@@ -198,6 +199,7 @@ record_encoder::encoded record_encoder::make(const weir_record& from) {
     if (!value) return conversion_failure(stage::value_converter, value.error());
     const auto headers = headers_of(*record);
     if (!headers) return failed_at(stage::header_converter, "headers", headers.error());
+    made_key_schema_ = record->key.schema;
     out.key = *key;
     out.value = *value;
     if (tools_.routes_by_content) {
@@ -262,7 +264,7 @@ std::expected<void, errors::failure> record_encoder::encode(const weir_record& f
     topics_.adapt(**made, now_ms_, memory_);
     if (auto why = refusal_of(**made, limits, now_ms_); !why.empty()) [[unlikely]]
         return failed_at(stage::kafka_produce, connector_type_, std::move(why));
-    push(**made);
+    push(**made, made_key_schema_);
     return {};
 }
 
@@ -278,17 +280,19 @@ void record_encoder::add_dead_letter(const weir_record& from, const errors::fail
                       .value = value ? *value : std::nullopt};
     made.complete(out, topics_.limits_of(out).bytes_max);
     if (from.timestamp_ms >= 0) out.timestamp_ms = from.timestamp_ms;
-    push(out);
+    push(out, nullptr);
 }
 
 void record_encoder::release_memory() {
     out_ = std::vector<kafka::record>();
+    key_schemas_ = std::vector<const weir_schema*>();
     memory_.clear(0);
 }
 
 void record_encoder::clear() {
     now_ms_ = base::wall_ms();
     out_.clear();
+    key_schemas_.clear();
     out_bytes_ = 0;
     left_out_ = 0;
     headers_.clear();

@@ -52,6 +52,8 @@ class record_encoder {
     std::string_view routed_topic(weir_text topic);
 
     const std::vector<kafka::record>& out() const { return out_; }
+    // For each record of out(), the schema of its key after the transforms, or null.
+    const std::vector<const weir_schema*>& key_schemas() const { return key_schemas_; }
     std::uint64_t out_bytes() const { return out_bytes_; }
     // Records that were too large, since clear().
     std::uint64_t left_out() const { return left_out_; }
@@ -77,7 +79,7 @@ class record_encoder {
     encoded make(const weir_record& from);
     encoded make_cut(const weir_record& from, std::size_t size, std::size_t bytes_max);
     encoded conversion_failure(errors::stage at, const std::string& reason) const;
-    void push(const kafka::record& what);
+    void push(const kafka::record& what, const weir_schema* key_schema);
 
     const pipeline::component& component_;
     std::string connector_type_;
@@ -94,6 +96,8 @@ class record_encoder {
     converters::json_reader json_;
     data::arena memory_;
     std::vector<kafka::record> out_;
+    std::vector<const weir_schema*> key_schemas_;
+    const weir_schema* made_key_schema_ = nullptr;  // of the last result of make()
     std::uint64_t out_bytes_ = 0;
     std::uint64_t left_out_ = 0;
     std::deque<std::vector<kafka::header>> headers_;

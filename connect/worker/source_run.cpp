@@ -192,7 +192,7 @@ class source_run {
             if (auto opened = cuts_.open(); !opened) return opened;
         }
         if (auto encoded = encode(batch); !encoded) return encoded;
-        if (auto same = keys_.check(batch, encoder_.out()); !same) return same;
+        if (auto same = keys_.check(batch, encoder_); !same) return same;
         if (auto taken = topics_.take(batch); !taken) return taken;
         setup_.memory->count_batch(batch.record_count, encoder_.out_bytes());
         add(metrics_.records_out, encoder_.out().size());

@@ -7,6 +7,8 @@
 #include "base/log.hpp"
 #include "connect/data/value.hpp"
 #include "connect/worker/core/key_form.hpp"
+#include "connect/worker/core/key_notations.hpp"
+#include "connect/worker/record_encoder.hpp"
 
 namespace weir::connect::worker {
 namespace {
@@ -20,26 +22,33 @@ bool is_truncate(const weir_record& record) {
     return op != nullptr && op->kind == WEIR_STRING && data::text(*op) == "t";
 }
 
+data::typed_columns columns_of(const weir_schema* key) {
+    if (key == nullptr) return {};
+    if (key->type == WEIR_STRUCT) return data::types_of(*key).columns;
+    return {{"", data::column_type_of(*key)}};
+}
+
 }  // namespace
 
 write_result takeover_keys::compare(cut_input& cluster, const kafka::topic_info& topic,
-                                    const kafka::record& own) {
+                                    const kafka::record& own, const weir_schema* key_schema) {
     const bool writes_avro = setup_.component->key_converter.is_avro();
+    const auto own_key = own.key ? base::as_text(*own.key) : "";
+    core::key_notations notations(own_key, columns_of(key_schema));
     std::string difference;
-    bool is_accepted = false;
+    bool has_same_form = false;
+    bool has_own_record = false;
     const auto visit = [&](const kafka::message& stored) {
+        if (!stored.key && own.key) return true;
+        has_own_record = stored.timestamp_ms >= takeover_ms_;
         if (stored.key && own.key) {
-            difference = core::key_difference(base::as_text(*stored.key), base::as_text(*own.key),
-                                              writes_avro);
-        } else if (stored.key) {
-            difference = "the topic has keys, and this source writes none";
-        } else if (own.key) {
-            return true;
+            difference = core::key_difference(base::as_text(*stored.key), own_key, writes_avro);
+            if (difference.empty()) notations.add(base::as_text(*stored.key));
         } else {
-            difference.clear();
+            difference = stored.key ? "the topic has keys, and this source writes none" : "";
         }
-        is_accepted = difference.empty() || stored.timestamp_ms >= takeover_ms_;
-        return !is_accepted;
+        has_same_form |= difference.empty();
+        return !has_own_record;
     };
     for (const auto each : topic.partitions) {
         const auto range = offsets_of(cluster, {topic.name, each});
@@ -54,8 +63,10 @@ write_result takeover_keys::compare(cut_input& cluster, const kafka::topic_info&
                            task_name(setup_), topic.name);
             return {};
         }
-        if (!scanned || is_accepted) return scanned;
+        if (!scanned || has_own_record) return scanned;
+        if (has_same_form) break;
     }
+    if (has_same_form) difference = notations.difference();
     if (difference.empty()) return {};
     return std::unexpected(cannot_heal(fmt::format(
         "the keys for topic {} differ from those that Connect wrote, so rows would change "
@@ -65,12 +76,13 @@ write_result takeover_keys::compare(cut_input& cluster, const kafka::topic_info&
         topic.name, difference)));
 }
 
-write_result takeover_keys::check(const weir_batch& batch, std::span<const kafka::record> records) {
+write_result takeover_keys::check(const weir_batch& batch, const record_encoder& encoder) {
     if (takeover_ms_ == 0) return {};
     std::optional<cut_input> cluster;
     std::vector<kafka::topic_info> topics;
     std::optional<bool> has_truncate;
-    for (const auto& each : records) {
+    for (std::size_t index = 0; index < encoder.out().size(); ++index) {
+        const auto& each = encoder.out()[index];
         if (each.topic == setup_.component->errors.dead_letter_topic ||
             checked_.contains(each.topic))
             continue;
@@ -88,7 +100,8 @@ write_result takeover_keys::check(const weir_batch& batch, std::span<const kafka
         }
         const auto topic = std::ranges::find(topics, each.topic, &kafka::topic_info::name);
         if (topic != topics.end()) {
-            if (auto same = compare(*cluster, *topic, each); !same) return same;
+            auto same = compare(*cluster, *topic, each, encoder.key_schemas()[index]);
+            if (!same) return same;
         }
         checked_.emplace(each.topic);
     }

@@ -9,18 +9,20 @@
 
 namespace weir::connect::worker {
 
+class record_encoder;
+
 class takeover_keys {
   public:
     explicit takeover_keys(const task_setup& setup) : setup_(setup) {}
 
     // `takeover_ms`: older records are Connect's. 0 turns the check off.
     void start(std::int64_t takeover_ms) { takeover_ms_ = takeover_ms; }
-    // `records` are those of `batch`, as they would be written.
-    write_result check(const weir_batch& batch, std::span<const kafka::record> records);
+    // `encoder` holds the records of `batch`, as they would be written.
+    write_result check(const weir_batch& batch, const record_encoder& encoder);
 
   private:
     write_result compare(cut_input& cluster, const kafka::topic_info& topic,
-                         const kafka::record& own);
+                         const kafka::record& own, const weir_schema* key_schema);
 
     const task_setup& setup_;
     std::int64_t takeover_ms_ = 0;

@@ -116,8 +116,9 @@ def start_offsets():
             check_fresh_starts(worker, database)
 
 
-def other_keys(table="create table t (id int primary key)"):
-    """Connect has written keys with a schema, and its last change was the row 2."""
+def other_keys(table="create table t (id int primary key)",
+               key='{"schema":{"type":"struct"},"payload":{"id":2}}', third=3):
+    """Connect has written `key` for its last change, the row 2."""
     with Postgres() as database, Node() as broker:
         database.sql(table + "; create publication p for table t")
         database.sql("select pg_create_logical_replication_slot('shop', 'pgoutput')")
@@ -126,14 +127,18 @@ def other_keys(table="create table t (id int primary key)"):
         last = lsn(database.value("""select max(lsn) from pg_logical_slot_peek_binary_changes(
             'shop', null, null, 'proto_version', '1', 'publication_names', 'p')
             where get_byte(data, 0) = ascii('I') and lsn < '""" + at + "'"))
-        key = '{"schema":{"type":"struct"},"payload":{"id":2}}'
         produce(broker.address, {"shop.public.t": [(key, '{"op":"c","after":{"id":2}}')]})
         body = capture(database, "shop", last, lsn_proc=last, txId=transaction)
         with Worker(body, broker.address) as worker:
             worker.rest.await_trace("shop", "differ from those that Connect wrote")
             assert changes(broker.address, "shop") == [("c", 2)]
             worker.reload_with(body.split("start_offsets")[0])
-            await_equal(lambda: changes(broker.address, "shop"), [("c", 2), ("c", 3)])
+            await_equal(lambda: changes(broker.address, "shop"), [("c", 2), ("c", third)])
+
+
+def other_notation():
+    """Connect had decimal.handling.mode = string."""
+    other_keys("create table t (id numeric(10, 2) primary key)", '{"id":"2.00"}', "ASw=")
 
 
 def no_keys():
@@ -245,4 +250,4 @@ def debezium_under_load():
 if __name__ == "__main__":
     needs_postgres()
     run_scenarios([start_offsets, other_keys],
-                  [no_keys, truncate_comes_first, debezium_under_load])
+                  [no_keys, other_notation, truncate_comes_first, debezium_under_load])
