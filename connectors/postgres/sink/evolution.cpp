@@ -138,6 +138,23 @@ database_result<void> drop_from_children(target_database& database,
     return {};
 }
 
+// The other children may keep the column, so their own definitions decide.
+database_result<void> drop_from_parents(target_database& database, const target_name& table,
+                                        const std::string& column, const sdk::host& host) {
+    const auto found = database.session().query(
+        "WITH RECURSIVE up(id, height) AS (SELECT to_regclass($1)::oid, 0 UNION SELECT inhparent, "
+        "height + 1 FROM up JOIN pg_inherits ON inhrelid = id) SELECT id::regclass AS name FROM up "
+        "JOIN pg_attribute ON attrelid = id AND attname = $2 GROUP BY id ORDER BY max(height) DESC",
+        {table.quoted(), column});
+    if (!found) return std::unexpected(found.error());
+    for (const auto& row : *found) {
+        const auto sql = "ALTER TABLE ONLY " + row.string("name") + " DROP COLUMN " +
+                         connection::identifier(column);
+        if (auto done = run_step(database, {{sql}}, host); !done) return done;
+    }
+    return {};
+}
+
 // The source may have dropped a constraint or an index to allow this change.
 database_result<void> force_step(target_database& database, const evolution_step& step,
                                  const evolution_input& input, const sdk::host& host) {
@@ -203,6 +220,8 @@ database_result<evolution_plan> evolve(target_database& database, evolution_inpu
             done = database.lock_parent(input.table->top());
         if (done) done = force_step(database, each, input, host);
         if (done && each.of_children) done = drop_from_children(database, *each.of_children, host);
+        if (done && !each.of_parents.empty())
+            done = drop_from_parents(database, input.name, each.of_parents, host);
     }
     if (!done) return std::unexpected(done.error());
     return plan;

@@ -406,6 +406,8 @@ class evolution_planner {
             drop_column(each.name);
             if (is_inherited && in_.now.find(each.name) != nullptr)
                 out_.steps.back().of_children = out_.shared_changes.back();
+            else if (is_inherited)
+                out_.steps.back().of_parents = each.name;
         }
     }
 

@@ -22,6 +22,8 @@ struct evolution_step {
     std::string loss = {};  // a warning, if an alternative that ends in NULL is needed
     // A dropped column that the inheriting tables must lose even if they have declared it too.
     std::optional<shared_column_change> of_children = {};
+    // A dropped column that the table and its parents must lose even if they have declared it too.
+    std::string of_parents = {};
 };
 
 struct evolution_plan {
