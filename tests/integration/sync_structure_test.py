@@ -341,6 +341,22 @@ def partitions_are_gone_when_their_parent_is_replaced(sync):
 
 
 @full_scenario
+def rows_leave_a_table_between_its_names(sync):
+    sync.source("".join(f"create table {name}(id int primary key); insert into {name} values (1);"
+                        for name in "abc") + "create publication every for all tables")
+    sync.start(MIRROR, {"publication.name": "every"}).streaming()
+    sync.weir.kill()
+    sync.source("""alter table a rename to spare; alter table b rename to a;
+        alter table spare rename to b; delete from b; alter table b rename to a2;
+        alter table c alter id type int using id + 1; alter table c rename to c2;
+        create table d(id int primary key); insert into d values (1)""")
+    sync.source("alter table d alter id type int using id + 1")
+    sync.weir.start()
+    follow(sync, "insert into a values (2)")
+    sync.verb("verify", 0)
+
+
+@full_scenario
 def a_table_is_renamed_and_dropped_at_once(sync):
     sync.source("create table t(id int primary key); create table stays(id int primary key)")
     sync.start(MIRROR).streaming()

@@ -82,6 +82,11 @@ class exact_events {
         std::vector<column_place> columns = {};
     };
 
+    struct queued_truncate {
+        relation table;
+        bool is_stale = false;  // otherwise it needs the event only if it had another name
+    };
+
     // In exact_events.cpp, for each row.
     void prepare_row(const binding& bound, const row_change& row, const change_place& place);
     void check_labels(defined_column& column, std::string_view text, int array_levels);
@@ -110,6 +115,10 @@ class exact_events {
     void owe(const relation& table, std::string_view reason);
     void set_owed(const std::string& name, owed_repair owed);
     void catch_up(const change_place& place);
+    void define_surveyed(const change_place& place);
+    void truncate(const relation& table, const change_place& place);
+    // Returns the renamed tables that have no definition yet, and so get no event.
+    std::vector<relation> write_truncates(const change_place& place);
     void write_chunk(const backfill& reading, const change_place& place);
 
     tools with_;
@@ -124,7 +133,7 @@ class exact_events {
     arena scratch_;
 
     std::optional<lsn> surveyed_at_;
-    std::vector<relation> to_truncate_;
+    std::vector<queued_truncate> to_truncate_;
     lsn truncate_at_;
     std::set<std::string> awaited_;  // queued for a whole back-fill that has not begun
     const table_state* passing_ = nullptr;

@@ -393,14 +393,44 @@ void exact_events::surveyed() {
 }
 
 void exact_events::catch_up(const change_place& place) {
-    if (place.at >= truncate_at_) {
-        for (const auto& each : to_truncate_) {
-            with_.writer.truncate(each, place);
-            set_owed(layout_name(each), owed_repair::none);
-        }
-        to_truncate_.clear();
+    const auto renamed =
+        place.at >= truncate_at_ ? write_truncates(place) : std::vector<relation>();
+    if (surveyed_at_ && place.at >= *surveyed_at_) define_surveyed(place);
+    // A sink renames its table at the definition, so the truncate must follow that.
+    for (const auto& each : renamed) {
+        if (state_of(each).layout.id == each.id)
+            truncate(each, place);
+        else
+            with_.on_owed(each);
     }
-    if (!surveyed_at_ || place.at < *surveyed_at_) return;
+}
+
+void exact_events::truncate(const relation& table, const change_place& place) {
+    with_.writer.truncate(table, place);
+    set_owed(layout_name(table), owed_repair::none);
+}
+
+std::vector<relation> exact_events::write_truncates(const change_place& place) {
+    std::vector<relation> renamed;
+    const auto due = std::exchange(to_truncate_, {});
+    if (due.empty()) return renamed;
+    std::map<oid, int> name_counts;
+    for (const auto& [name, state] : tables_)
+        ++name_counts[state.layout.id];
+    for (const auto& [table, is_stale] : due) {
+        const bool is_defined = state_of(table).layout.id == table.id;
+        const bool had_other_name = name_counts[table.id] > (is_defined ? 1 : 0);
+        if (is_defined && (is_stale || had_other_name))
+            truncate(table, place);
+        else if (had_other_name)
+            renamed.push_back(table);
+        else
+            set_owed(layout_name(table), owed_repair::none);
+    }
+    return renamed;
+}
+
+void exact_events::define_surveyed(const change_place& place) {
     surveyed_at_.reset();
     refresh_types();
     const auto& captured = with_.opened.captured;
@@ -498,12 +528,15 @@ void exact_events::queued(const owed_tables& plan) {
         const auto name = each.name();
         if (!plan.whole.contains(name)) continue;
         const auto& layout = tables_[name].layout;
-        // The definition of a recreated table has its own truncate event.
-        const bool is_stale = plan.stale.contains(name) && layout.id == each.of.id;
-        if (!is_stale && layout.owed != owed_repair::truncate_and_back_fill) continue;
+        const bool is_defined = layout.id == each.of.id;
+        const bool is_owed = layout.owed == owed_repair::truncate_and_back_fill;
+        const bool is_under_root = captured.via_root && each.root != 0;
+        if (is_under_root || (is_defined && !is_owed && !plan.stale.contains(name))) continue;
         set_owed(name, owed_repair::truncate_and_back_fill);
         settled.erase(name);
-        to_truncate_.push_back(each.of);
+        // The stream may yet bring rows of a new table that a rewrite has changed since.
+        const bool has_new_file = each.versions_file != each.of.id;
+        to_truncate_.push_back({each.of, is_defined || is_owed || has_new_file});
     }
     for (const auto& name : settled)
         set_owed(name, owed_repair::none);
