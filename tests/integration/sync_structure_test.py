@@ -2,6 +2,7 @@
 Method: short scenarios (sync_pair.py)."""
 from pipeline_process import weir
 from postgres_capture import component
+from sync_edits import reset
 from sync_follow import (
     EVENTS,
     ROWS,
@@ -327,6 +328,30 @@ def an_ordinary_table_replaces_a_partitioned_one(sync):
     sync.start(MIRROR).streaming()
     follow(sync, """alter table events rename to former; create table events(id int primary key);
         insert into events select id from former; drop table events_1""")
+
+
+@full_scenario
+def without_mirror_a_replaced_parent_is_a_problem(sync):
+    sync.source(EVENTS + ROWS)
+    sync.start().streaming()
+    sync.source("""drop table events; create table events(id int, day int, primary key (id, day));
+        insert into events values (1, 1)""")
+    sync.problem("by an ordinary one")
+    sync.target("alter table events rename to former")
+    sync.equal("events")
+
+
+@full_scenario
+def a_dropped_partition_leaves_rows_in_a_merged_table(sync):
+    sync.source(EVENTS + ROWS)
+    sync.start({**MIRROR, "table": "events"}).equal("events")
+    sync.source("drop table events_1")
+    assert "delete the topic shop.public.events_1" in wait_for_problem(sync, "its rows stay in")
+    with sync.client() as client:
+        client.delete_topics(["shop.public.events_1"])
+    reset(sync, "copy")
+    sync.equal("events")
+    sync.until(lambda: not sync.weir.trace("copy"), "no problem remains")
 
 
 @full_scenario

@@ -305,7 +305,7 @@ database_result<void> schema_follower::keep_parents(table_feed& feed, std::size_
 // to the former partitions. Their own definitions or removals follow later.
 database_result<void> schema_follower::drop_namesake(table_feed& feed,
                                                      const table_outline& outline) {
-    if (!options_.follows_columns() || !options_.names_parents() || !outline.is_exact) return {};
+    if (!options_.alters_tables() || !options_.names_parents() || !outline.is_exact) return {};
     // The sink may have created a parent of this name since it last looked.
     auto done = feed.table->writer ? tables_.refresh(*feed.table) : tables_.reload(*feed.table);
     if (!done || !feed.table->writer || !feed.table->writer->table().is_partitioned) return done;
@@ -345,7 +345,11 @@ database_result<void> schema_follower::drop_namesake(table_feed& feed,
 database_result<void> schema_follower::note_removal(table_feed& feed,
                                                     const base::json::value& removal) {
     if (!feed.outline) return forget(feed);
-    if (!is_followed(feed) || feed.outline->id != removal["oid"].integer()) return {};
+    if (feed.outline->id != removal["oid"].integer()) return {};
+    if (!is_followed(feed)) {
+        if (removal["removed"].string() == "dropped") report_shared_rows(feed);
+        return {};
+    }
     feed.noted->note.removed = removal["removed"].string();
     tables_.notes().note_change(*feed.noted);
     feed.is_placed = false;
@@ -365,6 +369,17 @@ database_result<void> schema_follower::note_removal(table_feed& feed,
             dropped_parents_.push_back(tree_.name_of(parent));
     }
     return {};
+}
+
+// The sink cannot tell the rows of a dropped table from those of the other writers.
+void schema_follower::report_shared_rows(table_feed& feed) {
+    if (!feed.noted->is_copy || !feed.noted->note.is_written || !options_.deletes) return;
+    const auto text = "the source has dropped table " + feed.stored.source.text() +
+                      ", but its rows stay in " + feed.table->name.text() +
+                      ", to which other tables write too";
+    if (!options_.mirrors()) return tables_.warn_once(text);
+    tables_.notes().note_difference(*feed.noted,
+                                    text + "; delete the topic " + feed.stored.topic + ", ");
 }
 
 database_result<void> schema_follower::forget(table_feed& feed) {

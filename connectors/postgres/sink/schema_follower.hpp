@@ -40,6 +40,7 @@ class schema_follower {
     database_result<void> note_removal(table_feed& feed, const base::json::value& removal);
     database_result<bool> make_way(sink_table& table, const database_error& violation);
     bool is_name_of_parent(const target_name& name) const;
+    void report_shared_rows(table_feed& feed);
     database_result<void> forget(table_feed& feed);
 
     refusal remove(table_feed& feed);
