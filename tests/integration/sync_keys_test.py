@@ -239,6 +239,26 @@ def a_new_key_column_takes_the_former_name(sync):
         alter table t rename n to id; alter table t add primary key (id)""")
 
 
+def replace_serial(sync, source=None):
+    sync.source("create table t(id int primary key, v text); insert into t values (7, 1), (8, 2)")
+    sync.start(MIRROR, source).streaming()
+    sync.source("alter table t drop id, add id serial primary key; update t set v = 3 where id = 1")
+
+
+@full_scenario
+def a_key_column_is_replaced_by_a_serial(sync):
+    replace_serial(sync)
+    sync.identical("t")
+    sync.until(lambda: "problems" not in sync.weir.page("/health"), "no problem remains")
+
+
+@full_scenario
+def without_repairs_a_replaced_key_column_is_a_problem(sync):
+    replace_serial(sync, {"snapshot.repair": False})
+    sync.expect("select id, v from t", (1, "3"))
+    wait_for_problem(sync, r"public\.t")
+
+
 @full_scenario
 def a_new_label_is_renamed_at_once(sync):
     sync.source("""create type mood as enum ('a'); create table t(id int primary key, m mood);
