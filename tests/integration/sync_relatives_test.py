@@ -119,6 +119,19 @@ def former_children_keep_their_columns(sync):
 
 
 @full_scenario
+def another_sink_reads_the_first_family_that_changes(sync):
+    for name in ("other", "meter"):
+        sync.source(f"""create table {name}(id int primary key, n numeric);
+            create table {name}_gas(primary key (id)) inherits ({name});
+            insert into {name}_gas values (2, 2.5)""")
+    sync.start({**MIRROR, "from": ["shop.public.meter*"]}).equal("meter")
+    sync.source("""alter table meter_gas no inherit meter;
+        alter table other alter n type int; insert into other values (1, 1);
+        alter table meter alter n type int; insert into meter values (1, 1)""")
+    sync.identical("meter", "meter_gas")
+
+
+@full_scenario
 def a_parent_changes_while_it_has_no_partition(sync):
     sync.source(EVENTS + ROWS + "alter table events add n numeric(8, 2)")
     sync.start(MIRROR).streaming()

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <ranges>
 
-#include "base/text/lists.hpp"
 #include "connectors/postgres/source/exact/column_numbers.hpp"
 
 namespace weir::connectors::postgres {
@@ -97,12 +96,11 @@ database_result<partition_family::state> partition_family::compare() const {
 
 database_result<std::vector<detached_table>> find_former_children(
     sql_session& catalogue, const std::map<oid, table_layout*>& children) {
-    const auto ids =
-        base::join(children, ",", [](const auto& each) { return std::to_string(each.first); });
+    const auto ids = std::views::keys(children);
     const auto found = catalogue.query(
         "SELECT oid, ARRAY(SELECT inhparent FROM pg_inherits WHERE inhrelid = c.oid) AS parents "
         "FROM pg_class c WHERE oid = ANY ($1::oid[])",
-        {"{" + ids + "}"});
+        {oid_array(std::vector(ids.begin(), ids.end()))});
     if (!found) return std::unexpected(found.error());
     std::vector<detached_table> out;
     for (const auto& row : *found) {
@@ -110,7 +108,7 @@ database_result<std::vector<detached_table>> find_former_children(
         const auto now = row.array("parents");
         const auto stays = [&](oid id) { return std::ranges::count(now, std::to_string(id)) > 0; };
         if (std::ranges::all_of(layout.parents, stays)) continue;
-        layout.parents.clear();
+        // It is listed until its own definition, because a sink may read only some of the topics.
         layout.checksum.clear();
         out.push_back({layout.id, 0});
     }

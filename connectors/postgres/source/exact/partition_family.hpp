@@ -13,8 +13,7 @@ const table_facts::ancestor* partition_root(const table_definition& table);
 std::optional<std::size_t> parents_below_new_link(const table_layout& layout,
                                                   const partition_links& now);
 
-// Finds the tables that no longer inherit from a parent, and removes all parents from their
-// layouts.
+// Finds the tables that no longer inherit from a parent, and makes their definitions due.
 database_result<std::vector<detached_table>> find_former_children(
     sql_session& catalogue, const std::map<oid, table_layout*>& children);
 
