@@ -27,9 +27,16 @@ bool is_power_of_ten(std::uint64_t number) {
 std::optional<std::string> topic_owners::add(const relation& of, const event_options& by) {
     if (by.topic.find("{table}") == std::string::npos) return std::nullopt;
     const auto name = name_of(of);
-    const auto [found, is_first] = tables_.try_emplace(topic_of(of, by), name);
-    if (is_first || found->second == name) return std::nullopt;
-    return "tables " + found->second + " and " + name + " share the topic " + found->first +
+    const auto topic = topic_of(of, by);
+    auto key = topic;
+    std::ranges::replace(key, '.', '_');
+    const auto& first = tables_.try_emplace(key, owner{name, topic}).first->second;
+    if (first.table == name) return std::nullopt;
+    if (first.topic != topic)
+        return "the topics of tables " + first.table + " and " + name +
+               " differ only in a dot and an underscore, so the broker refuses the second; capture "
+               "one of them with a separate source that has a different `topic`";
+    return "tables " + first.table + " and " + name + " share the topic " + topic +
            ": consumers cannot distinguish their rows by key. To separate them, set "
            "topic.naming.strategy = \"io.debezium.schema.SchemaUnicodeTopicNamingStrategy\", or "
            "capture one of them with a separate source that has a different `topic`";

@@ -20,7 +20,11 @@ class topic_owners {
     std::optional<std::string> add(const relation& of, const event_options& by);
 
   private:
-    std::map<std::string, std::string, std::less<>> tables_;  // by topic
+    struct owner {
+        std::string table;
+        std::string topic;
+    };
+    std::map<std::string, owner> tables_;  // by topic, with underscores for its dots
 };
 
 // Reports the columns that are renamed for Avro; the text is empty if there are none.
