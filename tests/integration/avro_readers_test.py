@@ -305,6 +305,7 @@ def type_changes_are_followed_or_are_a_problem():
                "rounded": ([("double", half), ("long", b"\2")], None),
                "parsed": ([("int", b"\2"), ("string", b"\00407")], None),
                "encoded": ([("string", b"\2a"), ("bytes", b"\2b")], None),
+               "decoded": ([("bytes", b"\2a"), ("string", b"\2b")], None),
                "nested": ([("string", b"\2a"), (["string", "int"], b"\0\2b")], None)}
     for name, (versions, followed) in changes.items():
         options = {"dsn": server.dsn(), "from": [name],
@@ -322,6 +323,7 @@ def type_changes_are_followed_or_are_a_problem():
                 assert server.value(f"select min(x) from {name}") == followed
             else:
                 worker.await_problem("which rounds or alters")
+            assert name != "decoded" or 'USING convert_from("x"' in worker.log(), worker.log()
 
 
 def write_version(worker, topic, fields, value):

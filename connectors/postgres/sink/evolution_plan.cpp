@@ -563,16 +563,16 @@ class evolution_planner {
         const auto name = quote(column.name);
         const auto change =
             alter_for(column.name) + "ALTER COLUMN " + name + " TYPE " + type + " USING ";
-        const auto cast =
-            change + (is_exact_ ? name + "::" + type : coarse_cast(existing, name, type));
+        // Avro reads bytes as the text that they encode, but a cast writes hexadecimal digits.
+        const bool is_decoded = existing.family == type_family::bytea && !in_.has_events;
+        auto cast = change + (is_exact_ ? name + "::" + type : coarse_cast(existing, name, type));
+        if (is_decoded && type == "text") cast = change + "convert_from(" + name + ", 'UTF8')";
         // A view's column is jsonb while its input has no record that would give its type.
         if (in_.now.is_view && earlier.type == "jsonb" && existing.declared_type == "jsonb") {
             out_.steps.push_back({{change + "(" + name + " #>> '{}')::" + type,
                                    alter_ + "ALTER COLUMN " + name + " TYPE jsonb"}});
             return;
         }
-        // Avro reads bytes as the text that they encode, but the cast writes hexadecimal digits.
-        const bool is_decoded = existing.family == type_family::bytea && !in_.has_events;
         // Avro rounds an integer that it promotes, as the cast does.
         const bool is_promoted =
             !in_.has_events && !in_.now.is_view &&
