@@ -24,6 +24,36 @@ def cutover_compares_the_schemas(sync):
 
 
 @full_scenario
+def cutover_compares_domain_defaults_and_names(sync):
+    sync.source("""create domain state as text default 'new';
+        create table t(id int constraint own_name primary key, a state); insert into t values (1)""")
+    sync.start().streaming()
+    text = sync.verb("cutover", 1)
+    for part in ("missing: the target's public.t lacks the default of a",
+                 "lacks the source's name of constraint own_name"):
+        assert part in text, (part, text)
+    sync.target("alter table t alter a set default 'new'")
+    sync.verb("cutover", 0)
+
+
+@full_scenario
+def verify_finds_a_lost_xml_declaration(sync):
+    sync.source("""create table t(id int primary key, v xml, a xml[]); insert into t values
+        (1, '<a/>', '{<a/>}'), (2, '<?xml version="1.0"?><a/>', null),
+        (3, null, array[E'\\n<a/>'::xml])""")
+    assert "without its XML declaration" in sync.check(sync.components(), "--connect")[1]
+    sync.start().streaming()
+    text = sync.verb("verify", 1)
+    assert "id=2: v" in text and "id=3: a" in text and "id=1" not in text, text
+
+
+@full_scenario
+def check_names_topics_that_collide(sync):
+    sync.source('create table "a.b"(id int primary key); create table a_b(id int primary key)')
+    assert "differ only in a dot" in sync.check(sync.components(), "--connect")[1]
+
+
+@full_scenario
 def verify_finds_a_double_that_a_real_has_rounded(sync):
     sync.source("create table t(id int primary key, a float8); insert into t values (1, 0.5)")
     sync.target("create table t(id int primary key, a real)")

@@ -100,6 +100,10 @@ std::vector<std::string> cautions_of(const target_table* table, const table_outl
             out.push_back(
                 "column " + each.name +
                 " may refer to large objects, which are not copied; copy them with pg_dump");
+        if (each.base_type() == "xml" || each.base_type() == "xml[]")
+            out.push_back("column " + each.name +
+                          " is xml, which Postgres sends without its XML declaration and first "
+                          "newline; `weir verify` lists the rows that lose them");
     }
     if (table == nullptr) return out;
     const auto name = "table " + table->name.text();

@@ -20,6 +20,8 @@ class type_pair {
 
     // For events that have each value as it was.
     pattern lossless() const {
+        // The output of xml lacks its declaration, which only the cast shows.
+        if (is(source_, "xml") && (is(copy_, "xml") || copy_.category == 'S')) return "@::text";
         if (source_.type == copy_.type || both("int2 int4 int8 oid")) return unchanged;
         // The cast removes the spaces at the end only from the copy, which has lost them.
         if (is(copy_, "bpchar") && !is(source_, "bpchar")) return "@::text";

@@ -27,7 +27,7 @@ LEFT JOIN pg_attrdef d ON adrelid = attrelid AND adnum = attnum, LATERAL (VALUES
     WHEN attidentity <> '' OR pg_get_expr(adbin, adrelid) = format('nextval(%L::regclass)',
       pg_get_serial_sequence(coalesce(pg_partition_root(attrelid), attrelid::regclass)::text,
         attname)) THEN 'a sequence'
-    ELSE coalesce(pg_get_expr(adbin, adrelid), 'none') END),
+    ELSE coalesce(pg_get_expr(adbin, adrelid), pg_get_expr(typdefaultbin, 0), 'none') END),
   ('collation', coalesce((SELECT collname::text FROM pg_collation WHERE oid = attcollation),
     'default')),
   ('enum labels', (WITH RECURSIVE nested AS (SELECT t.oid AS id UNION
@@ -232,12 +232,18 @@ class schema_comparison {
             names.insert(each.string("kind") + " " + each.string("name"));
             definitions.insert(normalized(each.string("sql")));
         }
+        const auto is_bound = [](const named_row& each) { return each.text("kind") == "bound"; };
+        const bool is_partition = std::ranges::any_of(objects, is_bound);
         std::vector<std::string> lacking;
         for (const auto& each : objects) {
             auto name = each.string("kind") + " " + each.string("name");
             const auto sql = normalized(each.string("sql"));
-            if (!sql.empty() && definitions.contains(sql)) continue;
-            if (!names.contains(name))
+            if (!sql.empty() && definitions.contains(sql)) {
+                // ON CONFLICT and the handling of errors refer to a constraint by its name.
+                if (!is_partition && each.text("kind").ends_with("constraint") &&
+                    !names.contains(name))
+                    lacking.push_back("name of " + name);
+            } else if (!names.contains(name))
                 lacking.push_back(std::move(name));
             else if (!sql.empty() && have_same_version())
                 lacking.push_back("definition of " + name);
