@@ -1,6 +1,6 @@
 """Goal: the copy keeps its rows and constraints while the source's keys change.
 Method: short scenarios (sync_pair.py)."""
-from sync_follow import wait_for_problem
+from sync_follow import EVENTS, wait_for_problem
 from sync_pair import EVOLVING, full_scenario, main, scenario
 from sync_schemas import MIRROR, PARTS
 
@@ -237,6 +237,22 @@ def a_new_key_column_takes_the_former_name(sync):
     sync.start(MIRROR).streaming()
     sync.apply("t", """alter table t add n bigint; update t set n = id + 100; alter table t drop id;
         alter table t rename n to id; alter table t add primary key (id)""")
+
+
+@full_scenario
+def a_mirror_has_the_names_of_primary_keys(sync):
+    names = """select conrelid::regclass::text, conname::text from pg_constraint
+        where contype = 'p' and connamespace = 'public'::regnamespace"""
+    sync.source(EVENTS + """alter table events rename constraint events_pkey to "Event key";
+        create table a(id int constraint b_pkey primary key);
+        create table b(id int constraint a_pkey primary key)""")
+    sync.start(MIRROR).expect_same(names)
+    for each in ('alter table events rename constraint "Event key" to events_key',
+                 "alter index a_pkey rename to spare; alter index b_pkey rename to a_pkey",
+                 "alter table a rename to former; create table a(id int primary key)"):
+        sync.source(each)
+        sync.expect_same(names)
+    assert not sync.weir.trace("copy")
 
 
 def replace_serial(sync, source=None):

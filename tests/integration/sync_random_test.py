@@ -36,6 +36,8 @@ STRUCTURE = """with own as (select oid from pg_class
                       else format_type(atttypid, atttypmod) end, attcollation)
         from pg_attribute join pg_type on pg_type.oid = atttypid
         where attrelid in (table own) and attnum > 0
+    union select conrelid::regclass::text, conname::text
+        from pg_constraint where conrelid in (table own) and contype = 'p'
     union select inhrelid::regclass::text, inhparent::regclass::text
         from pg_inherits where inhrelid in (table own)"""
 

@@ -191,15 +191,17 @@ struct table_facts {
         std::string own_bound = {};     // if it is a partition itself
         std::vector<std::string> primary_key = {};
         std::vector<std::string> required = {};  // its NOT NULL columns
+        std::string primary_key_name = {};
     };
-    relation of;                            // without generated columns
-    std::vector<std::string> generated;     // names of generated columns
-    std::vector<generated_column> stored;   // those that may be published
-    char kind = 'r';                        // relkind: r table, p partitioned
-    bool is_leaf = false;                   // a partition that has rows
-    oid root = 0;                           // topmost partitioned table taken; 0: none
-    bool captured = true;                   // by its own name
-    std::vector<std::string> primary_key;   // in the key's order; empty: none
+    relation of;                           // without generated columns
+    std::vector<std::string> generated;    // names of generated columns
+    std::vector<generated_column> stored;  // those that may be published
+    char kind = 'r';                       // relkind: r table, p partitioned
+    bool is_leaf = false;                  // a partition that has rows
+    oid root = 0;                          // topmost partitioned table taken; 0: none
+    bool captured = true;                  // by its own name
+    std::vector<std::string> primary_key;  // in the key's order; empty: none
+    std::string primary_key_name;
     bool is_key_deferrable = false;         // such a key is not a replica identity
     std::vector<std::string> identity_key;  // of REPLICA IDENTITY USING INDEX, in order
     std::vector<std::string> unique_key;    // of the first unique index over whole columns and rows

@@ -214,7 +214,8 @@ database_result<void> read_ancestors(sql_session& on, const string& ids, const t
         "ARRAY(SELECT attname FROM pg_constraint, unnest(conkey) WITH ORDINALITY k(number, place), "
         "pg_attribute WHERE conrelid = c.oid AND contype = 'p' AND attrelid = c.oid "
         "AND attnum = number ORDER BY place) AS key, ARRAY(SELECT attname FROM pg_attribute WHERE "
-        "attrelid = c.oid AND attnum > 0 AND attnotnull) AS required "
+        "attrelid = c.oid AND attnum > 0 AND attnotnull) AS required, "
+        "(SELECT conname FROM pg_constraint WHERE conrelid = c.oid AND contype = 'p') AS key_name "
         "FROM (SELECT id, above, min(depth) AS depth FROM up GROUP BY 1, 2) up JOIN pg_class c ON "
         "c.oid = up.above "
         "JOIN pg_namespace n ON n.oid = c.relnamespace ORDER BY c.oid",
@@ -230,6 +231,7 @@ database_result<void> read_ancestors(sql_session& on, const string& ids, const t
         above.partitioning = row.text("partitioning");
         above.own_bound = row.text("own_bound");
         above.primary_key = row.array("key");
+        above.primary_key_name = row.text("key_name");
         above.required = row.array("required");
         for (const auto& each : row.array("columns"))
             above.columns.emplace_back(each.substr(each.find(' ') + 1),
@@ -278,7 +280,7 @@ database_result<void> read_keys(sql_session& on, const string& ids, const tables
     const auto got = on.query(
         "SELECT i.indrelid, i.indisprimary, i.indisreplident, a.attname, i.indisunique AND "
         "i.indisvalid AND i.indpred IS NULL AND i.indexprs IS NULL AS is_unique, "
-        "i.indexrelid, i.indimmediate, x.relfilenode, coalesce((SELECT min(c.oid) "
+        "i.indexrelid, i.indimmediate, x.relname, x.relfilenode, coalesce((SELECT min(c.oid) "
         "FROM pg_constraint c WHERE c.conrelid = i.indrelid AND c.conindid = i.indexrelid "
         "AND c.contype IN ('p', 'u')), i.indexrelid) AS origin "
         "FROM pg_index i JOIN pg_class x ON x.oid = i.indexrelid "
@@ -296,8 +298,11 @@ database_result<void> read_keys(sql_session& on, const string& ids, const tables
         auto& table = *found->second;
         const auto name = row.string("attname");
         const bool is_primary = row.is_true("indisprimary");
-        if (is_primary) table.primary_key.push_back(name);
-        if (is_primary) table.is_key_deferrable = !row.is_true("indimmediate");
+        if (is_primary) {
+            table.primary_key.push_back(name);
+            table.primary_key_name = row.text("relname");
+            table.is_key_deferrable = !row.is_true("indimmediate");
+        }
         if (row.is_true("indisreplident")) table.identity_key.push_back(name);
         const table_facts::key_index source = {.origin = row.number<oid>("origin"),
                                                .file = row.number<std::uint32_t>("relfilenode")};

@@ -38,7 +38,8 @@ std::optional<std::vector<outline_parent>> parents_in(const base::json::value& a
             .name = {std::string(each["schema"].string()), std::string(each["table"].string())},
             .partitioning = std::string(each["partition_by"].string()),
             .bound = std::string(each["bound"].string()),
-            .key = strings_in(each["key"])});
+            .key = strings_in(each["key"]),
+            .primary_key_name = std::string(each["primary_key_name"].string())});
         if (!is_sql_clause(parent.partitioning) || !is_partition_bound(parent.bound))
             return std::nullopt;
     }
@@ -112,6 +113,7 @@ std::expected<table_outline, std::string> read_outline(const base::json::value& 
         return std::unexpected("the table's definition has an invalid partition bound");
     if (definition["primary_key"].is_array())
         out.primary_key = strings_in(definition["primary_key"]);
+    out.primary_key_name = definition["primary_key_name"].string();
     out.repairs_siblings = definition["repairs_siblings"].is_true();
     out.awaits_siblings = definition["awaits_siblings"].is_true();
     out.is_first_partition = definition["first_partition"].is_true();

@@ -52,8 +52,12 @@ struct outline_parent {
     std::string partitioning = {};  // RANGE (day); empty for inheritance
     std::string bound = {};         // of the table directly below
     std::vector<std::string> key = {};
+    std::string primary_key_name = {};
 
     bool operator==(const outline_parent&) const = default;
+    target_name target(const sink_options& options) const {
+        return options.target_of({"", name.schema, name.table});
+    }
 };
 
 struct table_outline {
@@ -66,6 +70,7 @@ struct table_outline {
     // Set if the source's primary key differs from `key`. The list is empty if the source has no
     // primary key, or if one of its columns is hidden.
     std::optional<std::vector<std::string>> primary_key = {};
+    std::string primary_key_name = {};
     target_name parent = {};  // of a partition
     std::string bound = {};   // FOR VALUES ...; empty: not a partition
     // No record of another topic can overtake the definition (connect/worker/FORMAT.md,

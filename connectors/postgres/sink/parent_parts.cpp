@@ -77,7 +77,7 @@ database_result<void> parent_parts::drop(const table_part& part, const outline_p
             std::ranges::any_of(*each->outline->parents, is_successor))
             return {};
     }
-    const auto table = read_target_table(database_.session(), name_of(parent));
+    const auto table = read_target_table(database_.session(), parent.target(options_));
     if (!table) return std::unexpected(table.error());
     if (!*table || !(*table)->is_partitioned) return {};
     const auto stored = read_parts(database_.session(), (*table)->id);
@@ -89,16 +89,12 @@ database_result<void> parent_parts::drop(const table_part& part, const outline_p
     return {};
 }
 
-target_name parent_parts::name_of(const outline_parent& parent) const {
-    return table_tree(database_, options_, host_).name_of(parent);
-}
-
 refusal parent_parts::build_one(const table_feed& feed, const table_part& part,
                                 const std::vector<table_part>& stored) {
     const auto* parent = partitioned_parent(*feed.outline, part.origin->table_id);
     if (parent == nullptr || !is_legal_name(part.origin->name) || !is_sql_clause(part.sql))
         return "";
-    const auto name = name_of(*parent);
+    const auto name = parent->target(options_);
     const auto is_of_parent = [&](const table_part& each) {
         return each.kind == part.kind && each.origin &&
                target_name{each.origin->schema, each.origin->table} == name;
@@ -126,7 +122,7 @@ refusal parent_parts::build_one(const table_feed& feed, const table_part& part,
 refusal parent_parts::require_columns(const table_feed& feed) {
     if (!feed.outline->parents || feed.outline->parents->empty()) return "";
     const auto& root = feed.outline->parents->back();
-    const auto table = read_target_table(database_.session(), name_of(root));
+    const auto table = read_target_table(database_.session(), root.target(options_));
     if (!table) return std::unexpected(table.error());
     if (!*table || !(*table)->is_partitioned) return "";
     std::vector<std::string> changes;

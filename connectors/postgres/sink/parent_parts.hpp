@@ -20,7 +20,6 @@ class parent_parts {
     database_result<void> release(const table_outline& former);
 
   private:
-    target_name name_of(const outline_parent& parent) const;
     std::vector<const table_outline*> partitions_of(std::uint32_t parent) const;
     std::optional<table_part> common_part(const table_part& part) const;
     database_result<void> drop(const table_part& part, const outline_parent& parent);

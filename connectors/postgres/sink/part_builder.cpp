@@ -171,6 +171,35 @@ refusal part_builder::complete_primary_key(table_feed& feed) {
     return constraints_.add_primary_key(feed, outline, "");
 }
 
+// Another primary key may still have the name. Both then take a temporary one until stage::name.
+refusal part_builder::name_primary_keys(const table_feed& feed, bool may_step_aside) {
+    const auto& outline = *feed.outline;
+    // The source's own tables may be in the same schema.
+    if (feed.table->name.table != feed.stored.source.table) return "";
+    std::vector<std::pair<target_name, std::string>> names;
+    if (outline.has_primary_key()) names.emplace_back(feed.table->name, outline.primary_key_name);
+    for (const auto& each : outline.parents.value_or(std::vector<outline_parent>())) {
+        if (options_.names_parents())
+            names.emplace_back(each.target(options_), each.primary_key_name);
+    }
+    for (const auto& [table, name] : names) {
+        if (name.empty() || !is_legal_name(name)) continue;
+        const auto found = database_.session().query(
+            "SELECT conindid::regclass AS index, conindid FROM pg_constraint WHERE conrelid = "
+            "to_regclass($1) AND contype = 'p' AND conname <> $2",
+            {table.quoted(), name});
+        if (!found) return std::unexpected(found.error());
+        if (found->empty()) continue;
+        const auto rename = "ALTER INDEX " + found->front().string("index") + " RENAME TO ";
+        auto refused = try_change(database_, rename + connection::identifier(name), host_);
+        if (may_step_aside && refused && !refused->empty())
+            refused = try_change(database_,
+                                 rename + "weir_key_" + found->front().string("conindid"), host_);
+        if (refused != "" && (!refused || !may_step_aside)) return refused;
+    }
+    return "";
+}
+
 refusal part_builder::require_generated(const table_feed& feed) {
     const auto& table = feed.table->writer->table();
     for (const auto& column : table.columns) {
@@ -295,7 +324,10 @@ bool part_builder::has_work(const table_feed& feed, stage at) {
 refusal part_builder::run_stage(table_feed& feed, stage at) {
     switch (at) {
         case stage::drop:
-            return drop_outdated(feed);
+            if (auto refused = drop_outdated(feed); refused != "") return refused;
+            return name_primary_keys(feed, true);
+        case stage::name:
+            return name_primary_keys(feed, false);
         case stage::collate:
             return collate(feed, false);
         case stage::key:

@@ -24,6 +24,7 @@ class part_builder {
         collate,
         build,
         key,
+        name,
         build_parents,
         link,
         link_parents
@@ -48,6 +49,8 @@ class part_builder {
     refusal complete_columns(table_feed& feed);
     refusal require_generated(const table_feed& feed);
     refusal complete_primary_key(table_feed& feed);
+    // Renames the primary keys of the table and its partitioned parents.
+    refusal name_primary_keys(const table_feed& feed, bool may_step_aside);
     refusal build(table_feed& feed, const table_part& part, const std::vector<table_part>& stored);
     refusal build_all(table_feed& feed, bool builds_links);
 

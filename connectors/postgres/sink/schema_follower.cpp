@@ -557,7 +557,7 @@ database_result<void> schema_follower::settle_parts(const std::vector<table_feed
     }
     if (!loads.loading.empty()) return {};
     using enum part_builder::stage;
-    for (const auto stage : {drop, collate, build, key, build_parents, link, link_parents}) {
+    for (const auto stage : {drop, collate, build, key, name, build_parents, link, link_parents}) {
         // A new primary key may have cost other tables their foreign keys.
         for (auto* each : stage == link ? feeds : std::vector<table_feed*>()) {
             if (lacks_parts(*each) && std::ranges::count(due, each) == 0) due.push_back(each);

@@ -107,7 +107,7 @@ refusal rename_table(target_database& database, const std::array<target_name, 2>
 }
 
 target_name table_tree::name_of(const outline_parent& parent) const {
-    return options_.target_of({"", parent.name.schema, parent.name.table});
+    return parent.target(options_);
 }
 
 database_result<std::vector<table_tree::link>> table_tree::links_of(const target_name& table) {

@@ -227,6 +227,7 @@ void describe_surroundings(const definition_input& input, table_definition& out)
     if (input.catalogue == nullptr) return;
     const auto hidden = hidden_columns(input);
     describe_primary_key(input, hidden, out);
+    out.primary_key_name = input.catalogue->primary_key_name;
     describe_parents(*input.catalogue, hidden, out);
     if (input.parts != nullptr && !are_parts_ahead(input)) describe_parts(input, hidden, out);
     for (const auto number : columns_in_catalogue(input).others) {
@@ -245,6 +246,7 @@ base::json::value parents_json(const std::vector<table_facts::ancestor>& parents
             made.set("partition_by", each.partitioning);
             made.set("bound", bound == nullptr ? each.bound : *bound);
             made.set("key", value::array_of(each.primary_key));
+            if (!each.primary_key_name.empty()) made.set("primary_key_name", each.primary_key_name);
         }
         bound = &each.own_bound;
         out.push_back(std::move(made));
@@ -331,6 +333,8 @@ std::string definition_json(const table_definition& definition, name_adjustment 
     out.set("oid", definition.id);
     out.set("key", adjusted(definition.key));
     if (definition.primary_key) out.set("primary_key", adjusted(*definition.primary_key));
+    if (!definition.primary_key_name.empty())
+        out.set("primary_key_name", definition.primary_key_name);
     if (definition.has_nullable_key) out.set("nullable_key", true);
     if (const auto& parent = definition.parent; !parent.bound.empty())
         out.set("partition_of",

@@ -34,6 +34,7 @@ struct table_definition {
     oid id = 0;
     std::vector<std::string> key;
     std::optional<std::vector<std::string>> primary_key = {};  // if it is not `key`
+    std::string primary_key_name = {};
     std::vector<defined_column> columns;
     std::int16_t last_number = 0;
     bool has_nullable_key = false;
