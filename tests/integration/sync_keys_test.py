@@ -255,6 +255,15 @@ def a_mirror_has_the_names_of_primary_keys(sync):
     assert not sync.weir.trace("copy")
 
 
+@full_scenario
+def a_primary_key_keeps_its_name_while_the_new_one_is_taken(sync):
+    sync.source("create table t(id int constraint k primary key); insert into t values (1)")
+    sync.target("create table t(id int constraint own primary key); create index k on t(id)")
+    sync.start(MIRROR).problem('"k" already exists')
+    sync.expect("select conname::text from pg_constraint where contype = 'p' and "
+                "conrelid = 't'::regclass", "own")
+
+
 def replace_serial(sync, source=None):
     sync.source("create table t(id int primary key, v text); insert into t values (7, 1), (8, 2)")
     sync.start(MIRROR, source).streaming()
@@ -271,8 +280,8 @@ def a_key_column_is_replaced_by_a_serial(sync):
 @full_scenario
 def without_repairs_a_replaced_key_column_is_a_problem(sync):
     replace_serial(sync, {"snapshot.repair": False})
-    sync.expect("select id, v from t", (1, "3"))
-    wait_for_problem(sync, r"public\.t")
+    sync.problem("contains null values")
+    sync.expect("select id from t", 7, 8)
 
 
 @full_scenario

@@ -382,6 +382,47 @@ def rows_leave_a_table_between_its_names(sync):
 
 
 @full_scenario
+def a_table_is_renamed_onto_other_rows(sync):
+    sync.source("create table a(id int primary key); insert into a values (1)")
+    sync.target("create table b(id int primary key); insert into b values (99)")
+    sync.start().streaming()
+    sync.source("alter table a rename to b")
+    sync.problem("public.b had rows before its first load")
+    sync.expect("table b", 1, 99)
+
+
+@full_scenario
+def an_old_rewrite_causes_no_truncate(sync):
+    sync.source("""create table a(id int primary key); create table b(id int primary key);
+        insert into a values (1); create publication every for all tables""")
+    sync.source("vacuum full b")
+    sync.start({"table": "a"}, {"publication.name": "every", "tables": ["public.a"]}).streaming()
+    sync.weir.kill()
+    sync.source("insert into b values (2)")
+    sync.start({"table": "a"}, {"publication.name": "every"})
+    sync.until(lambda: "back-filled public.b" in sync.weir.log(), "the back-fill")
+    sync.source("insert into b values (3)")
+    sync.expect("table a", 1, 2, 3)
+    assert not any(b'"op":"t"' in each.value() for each in sync.records("shop.public.b", 4))
+
+
+@full_scenario
+def a_truncate_spares_the_rows_of_another_sink(sync):
+    sync.source("""create table a(id int primary key); create table b(id int primary key);
+        insert into a values (1); insert into b values (2)""")
+    sync.target("create table ab(id int primary key)")
+    sync.start({"table": "ab", "from": ["shop.public.a"]},
+               more=sync.sink("other", {"table": "ab", "from": ["shop.public.b"]}))
+    sync.expect("table ab", 1, 2)
+    sync.source("alter table a alter id type int using id + 10")
+    sync.problem("may keep rows that its source lacks")
+    sync.expect("table ab", 1, 2, 11)
+    sync.source("truncate a")
+    sync.problem("the rows that the sink other wrote")
+    sync.expect("table ab", 1, 2, 11)
+
+
+@full_scenario
 def a_table_is_renamed_and_dropped_at_once(sync):
     sync.source("create table t(id int primary key); create table stays(id int primary key)")
     sync.start(MIRROR).streaming()

@@ -286,17 +286,9 @@ class evolution_planner {
         const auto sql =
             "ALTER TABLE " + in_.name.quoted() + " ADD " + key_constraint(has_primary_key);
         add(sql);
-        if (in_.keys != key_change::may_delete_rows && !is_key_column_replaced()) return;
+        const bool are_rows_replaced = in_.now.replaces_rows && in_.has_only_source_rows;
+        if (in_.keys != key_change::may_delete_rows && !are_rows_replaced) return;
         out_.steps.back().statements.push_back("DELETE FROM " + in_.table->reference + "; " + sql);
-    }
-
-    // The stored rows then have no key, and the source replaces them all.
-    bool is_key_column_replaced() const {
-        if (!is_exact_ || !in_.has_only_source_rows) return false;
-        return std::ranges::any_of(in_.now.key, [&](const std::string& name) {
-            const auto* column = in_.now.find(name);
-            return column != nullptr && counterpart(*column, in_.before) == nullptr;
-        });
     }
 
     bool needs_null_key() const {

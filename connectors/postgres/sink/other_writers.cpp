@@ -18,6 +18,19 @@ database_result<writer_times> read_other_writers(sql_session& on, const sink_opt
     return out;
 }
 
+database_result<std::string> find_shard(sql_session& on, const sink_options& options,
+                                        const stored_table& feed, writer_times known) {
+    const auto writers = read_other_writers(on, options, feed);
+    if (!writers) return std::unexpected(writers.error());
+    for (const auto& [name, committed_us] : *writers) {
+        if (known[name] == runs_beside) return name;
+        const auto is_connected = is_sink_connected(on, {options.state_schema, name}, options);
+        if (!is_connected) return std::unexpected(is_connected.error());
+        if (*is_connected) return name;
+    }
+    return "";
+}
+
 database_result<std::string> find_intruder(sql_session& on, const sink_options& options,
                                            const stored_table& feed, writer_times& known) {
     const auto writers = read_other_writers(on, options, feed);

@@ -115,6 +115,7 @@ std::expected<table_outline, std::string> read_outline(const base::json::value& 
         out.primary_key = strings_in(definition["primary_key"]);
     out.primary_key_name = definition["primary_key_name"].string();
     out.repairs_siblings = definition["repairs_siblings"].is_true();
+    out.replaces_rows = definition["replaces_rows"].is_true();
     out.awaits_siblings = definition["awaits_siblings"].is_true();
     out.is_first_partition = definition["first_partition"].is_true();
     out.is_ordered = definition.find("parents") != nullptr;

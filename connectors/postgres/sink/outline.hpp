@@ -84,6 +84,7 @@ struct table_outline {
     bool repairs_siblings = false;    // a back-fill of all partitions follows
     bool awaits_siblings = false;     // it must not be attached before their next definitions
     bool is_first_partition = false;  // so no definition has shown the root's changes
+    bool replaces_rows = false;       // a key column is new, so a truncate and a back-fill follow
 
     const outline_column* find(std::string_view name) const;
     bool has_primary_key() const {

@@ -23,6 +23,19 @@ const outline_column* miscollated_input(const table_feed& feed, const table_part
     return nullptr;
 }
 
+// Whether a definition has a primary key or a part of this name.
+bool is_name_in_source(table_set& tables, const std::string& name) {
+    return std::ranges::any_of(tables.all_feeds(), [&](const table_feed* each) {
+        const auto& outline = each->outline;
+        if (!outline) return false;
+        return outline->primary_key_name == name ||
+               (outline->parts &&
+                std::ranges::count(*outline->parts, name, &table_part::name) > 0) ||
+               (outline->parents &&
+                std::ranges::count(*outline->parents, name, &outline_parent::primary_key_name) > 0);
+    });
+}
+
 }  // namespace
 
 // Without CASCADE, because what depends on the part may be the user's.
@@ -171,7 +184,8 @@ refusal part_builder::complete_primary_key(table_feed& feed) {
     return constraints_.add_primary_key(feed, outline, "");
 }
 
-// Another primary key may still have the name. Both then take a temporary one until stage::name.
+// Names may pass between tables. A key whose name is needed takes a temporary one until
+// stage::name.
 refusal part_builder::name_primary_keys(const table_feed& feed, bool may_step_aside) {
     const auto& outline = *feed.outline;
     // The source's own tables may be in the same schema.
@@ -185,14 +199,16 @@ refusal part_builder::name_primary_keys(const table_feed& feed, bool may_step_as
     for (const auto& [table, name] : names) {
         if (name.empty() || !is_legal_name(name)) continue;
         const auto found = database_.session().query(
-            "SELECT conindid::regclass AS index, conindid FROM pg_constraint WHERE conrelid = "
+            "SELECT conindid::regclass AS index, conindid, conname FROM pg_constraint WHERE "
+            "conrelid = "
             "to_regclass($1) AND contype = 'p' AND conname <> $2",
             {table.quoted(), name});
         if (!found) return std::unexpected(found.error());
         if (found->empty()) continue;
         const auto rename = "ALTER INDEX " + found->front().string("index") + " RENAME TO ";
         auto refused = try_change(database_, rename + connection::identifier(name), host_);
-        if (may_step_aside && refused && !refused->empty())
+        if (may_step_aside && refused && !refused->empty() &&
+            is_name_in_source(tables_, found->front().string("conname")))
             refused = try_change(database_,
                                  rename + "weir_key_" + found->front().string("conindid"), host_);
         if (refused != "" && (!refused || !may_step_aside)) return refused;

@@ -228,8 +228,8 @@ std::string skipped_data(const stored_table& feed, const table_note& note,
                "snapshot in topic " +
                feed.topic + " was not applied; " +
                (options.truncates ? "" : "set truncate.enabled = true and ") + reset +
-               ". If the sink unwraps events or merges tables, first delete the topics and reset "
-               "their source";
+               ". If the sink unwraps events or shares the table, first delete the topics and "
+               "reset their source";
     }
     if (note.has_skipped_truncate && options.truncates)
         return table +

@@ -29,6 +29,12 @@ bool table_set::is_shared(const table_feed& feed) const {
     });
 }
 
+database_result<std::string> table_set::shard_of(const table_feed& feed) const {
+    if (!database_.has_notes() || !feed.noted->is_copy) return "";
+    return find_shard(database_.session(), options_, feed.noted->stored,
+                      feed.noted->note.other_writers.value_or(writer_times()));
+}
+
 database_result<void> table_set::load() {
     if (auto loaded = notes_.load(); !loaded) return loaded;
     auto found = read_stored_tables(database_.session(), options_, "tables");
@@ -282,7 +288,10 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
     const bool is_first_load = has_other_key && now.is_view && feed.noted->began_empty;
     const auto are_rows_uncommitted = is_first_load ? has_only_own_rows(table) : false;
     if (!are_rows_uncommitted) return std::unexpected(are_rows_uncommitted.error());
+    const auto shard = table.writer && knows_before && now.is_exact ? shard_of(feed) : "";
+    if (!shard) return std::unexpected(shard.error());
     const auto& note = feed.noted->note;
+    const bool is_only_writer = !is_shared(feed) && !note.has_several_writers && shard->empty();
     const bool is_same_table = table.writer && table.writer->table().id == note.target_id;
     auto plan = evolve(
         database_,
@@ -298,8 +307,8 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
          .are_rows_uncommitted = *are_rows_uncommitted,
          .has_events = feed.has_events,
          .keeps_history = options_.keeps_history(),
-         .has_only_source_rows = options_.truncates && options_.deletes &&
-                                 !options_.keeps_history() && !is_shared(feed),
+         .has_only_source_rows =
+             options_.truncates && options_.deletes && !options_.keeps_history() && is_only_writer,
          .former_numbers = is_same_table ? note.target_numbers : decltype(note.target_numbers)(),
          .force = std::bind_front(on_refusal_, std::ref(feed))},
         host_);
@@ -535,8 +544,14 @@ database_result<void> table_set::truncate(table_feed& feed, const weir_record& r
         notes_.set(noted, &table_note::has_skipped_reload);
         return {};
     }
+    // Before the first back-fill, as under a table's new name, the rows are not from this topic.
+    if (is_reload && noted.may_begin_load && feed.outline && !feed.outline->key.empty())
+        return begin_load(feed);
+    const auto shard = options_.truncates ? shard_of(feed) : "";
+    if (!shard) return std::unexpected(shard.error());
     // A new snapshot brings the rows again, so the sink can continue where it must not delete.
-    if (!options_.truncates || (is_shared(feed) && noted.is_copy && is_reload)) {
+    if (!options_.truncates ||
+        ((is_shared(feed) || !shard->empty()) && noted.is_copy && is_reload)) {
         if (noted.is_copy && noted.note.is_written)
             notes_.set(noted, is_reload ? &table_note::has_skipped_reload
                                         : &table_note::has_skipped_truncate);
@@ -549,6 +564,13 @@ database_result<void> table_set::truncate(table_feed& feed, const weir_record& r
             "; set truncate.enabled = false, or if the sink no longer reads those topics, run "
             "`weir reset " +
             options_.name + "` or delete them from " + options_.state_schema + ".tables");
+    if (!shard->empty())
+        return obstacle(
+            "a truncate in topic " + feed.stored.topic +
+            " would also delete the rows that the sink " + *shard + " wrote to table " +
+            table.name.text() +
+            "; set truncate.enabled = false, or if that sink is gone, run: DELETE FROM " +
+            state_table(options_, "sinks") + " WHERE sink = " + connection::literal(*shard) + ";");
     const auto obstacles = table.writer->table().obstacles({.has_events = true}, options_);
     if (!obstacles.empty()) return obstacle(base::join(obstacles, " "));
     if (auto checked = refuse_loop(feed, record); !checked) return checked;

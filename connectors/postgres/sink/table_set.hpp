@@ -110,6 +110,8 @@ class table_set {
     database_result<void> end_transaction();
 
   private:
+    // Another sink whose rows the table has too; empty if there is none.
+    database_result<std::string> shard_of(const table_feed& feed) const;
     table_feed& add_feed(stored_table stored, bool has_events);
     database_result<void> refuse_loop(const table_feed& feed, const weir_record& record);
     database_result<std::optional<target_table>> parent_for(const table_outline& outline);

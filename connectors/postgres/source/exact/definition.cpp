@@ -350,6 +350,7 @@ std::string definition_json(const table_definition& definition, name_adjustment 
             value::object({{"oid", each.id}, {"parents", each.parents_kept}}));
     if (!definition.former_siblings.empty()) out.set("former_siblings", std::move(former_siblings));
     if (definition.repairs_siblings) out.set("repairs_siblings", true);
+    if (definition.replaces_rows) out.set("replaces_rows", true);
     if (definition.awaits_siblings) out.set("awaits_siblings", true);
     if (definition.is_first_partition) out.set("first_partition", true);
     return base::to_valid_utf8(out.dump());

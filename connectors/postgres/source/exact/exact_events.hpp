@@ -117,6 +117,8 @@ class exact_events {
     void catch_up(const change_place& place);
     void define_surveyed(const change_place& place);
     void truncate(const relation& table, const change_place& place);
+    // A table is in it once for each name under which it was last defined.
+    std::multiset<oid> defined_ids() const;
     // Returns the renamed tables that have no definition yet, and so get no event.
     std::vector<relation> write_truncates(const change_place& place);
     void write_chunk(const backfill& reading, const change_place& place);

@@ -319,6 +319,8 @@ void exact_events::describe_former_children(const table_layout& before, table_de
 void exact_events::adopt(const relation& table, table_definition next, const change_place& place) {
     auto& state = state_of(table);
     next.is_collation_ahead = has_collation_ahead(state.definition, next);
+    next.replaces_rows = state.layout.owed == owed_repair::truncate_and_back_fill &&
+                         replaces_key_column(state.layout, next);
     describe_family(table, next, place);
     describe_former_children(state.layout, next);
     if (changes_layout(state.layout, next)) {
@@ -351,6 +353,7 @@ void exact_events::adopt(const relation& table, table_definition next, const cha
     write_definition(table, place, false);
     state.definition.former_siblings.clear();
     state.definition.repairs_siblings = state.definition.is_first_partition = false;
+    state.definition.replaces_rows = false;
 }
 
 void exact_events::write_definition(const relation& table, const change_place& place,
@@ -410,21 +413,26 @@ void exact_events::truncate(const relation& table, const change_place& place) {
     set_owed(layout_name(table), owed_repair::none);
 }
 
+std::multiset<oid> exact_events::defined_ids() const {
+    std::multiset<oid> out;
+    for (const auto& [name, state] : tables_)
+        out.insert(state.layout.id);
+    return out;
+}
+
 std::vector<relation> exact_events::write_truncates(const change_place& place) {
     std::vector<relation> renamed;
     const auto due = std::exchange(to_truncate_, {});
     if (due.empty()) return renamed;
-    std::map<oid, int> name_counts;
-    for (const auto& [name, state] : tables_)
-        ++name_counts[state.layout.id];
+    const auto defined = defined_ids();
     for (const auto& [table, is_stale] : due) {
         const bool is_defined = state_of(table).layout.id == table.id;
-        const bool had_other_name = name_counts[table.id] > (is_defined ? 1 : 0);
+        const bool had_other_name = defined.count(table.id) > (is_defined ? 1U : 0U);
         if (is_defined && (is_stale || had_other_name))
             truncate(table, place);
         else if (had_other_name)
             renamed.push_back(table);
-        else
+        else if (is_stale)
             set_owed(layout_name(table), owed_repair::none);
     }
     return renamed;
@@ -524,19 +532,21 @@ void exact_events::queued(const owed_tables& plan) {
     awaited_ = plan.whole;
     to_truncate_.clear();
     truncate_at_ = captured.server.now;
+    const auto defined = defined_ids();
     for (const auto& each : captured.tables) {
         const auto name = each.name();
         if (!plan.whole.contains(name)) continue;
         const auto& layout = tables_[name].layout;
         const bool is_defined = layout.id == each.of.id;
-        const bool is_owed = layout.owed == owed_repair::truncate_and_back_fill;
-        const bool is_under_root = captured.via_root && each.root != 0;
-        if (is_under_root || (is_defined && !is_owed && !plan.stale.contains(name))) continue;
+        const bool is_stale =
+            layout.owed == owed_repair::truncate_and_back_fill ||
+            (is_defined ? plan.stale.contains(name)
+                        : plan.rewritten.contains(name) || defined.contains(each.of.id));
+        if ((captured.via_root && each.root != 0) || (is_defined && !is_stale)) continue;
+        to_truncate_.push_back({each.of, is_stale});
+        if (!is_stale) continue;
         set_owed(name, owed_repair::truncate_and_back_fill);
         settled.erase(name);
-        // The stream may yet bring rows of a new table that a rewrite has changed since.
-        const bool has_new_file = each.versions_file != each.of.id;
-        to_truncate_.push_back({each.of, is_defined || is_owed || has_new_file});
     }
     for (const auto& name : settled)
         set_owed(name, owed_repair::none);

@@ -121,6 +121,7 @@ class comparison {
             const bool is_stale =
                 history_.truncates && (drift ? leaves_rows(*each.table, *drift) : is_unknown);
             if (is_stale) out_.stale.insert(now.name);
+            if (is_new_and_rewritten(*each.table, before)) out_.rewritten.insert(now.name);
             read(each, is_stale || is_listed);
             return keep(now);
         }
@@ -166,6 +167,13 @@ class comparison {
             return may_be_enum || version == table.versions.end() ||
                    !is_before(version->written_by, since);
         });
+    }
+
+    bool is_new_and_rewritten(const table_facts& table, const known_table* before) const {
+        if (!history_.known || (before != nullptr && before->id == table.of.id)) return false;
+        return table.file_written_by != 0 &&
+               !is_before(table.file_written_by, history_.known->listed_at) &&
+               leaves_rows(table, {.cause = {}, .changes_values = true});
     }
 
     bool lacks_deletes(const table_history& table) const {

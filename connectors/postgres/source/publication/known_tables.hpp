@@ -61,6 +61,8 @@ struct owed_tables {
     // may have rows that the table lacks.
     std::set<std::string> whole;
     std::set<std::string> stale;
+    // The new ones among them whose keys a rewrite may have changed since the last list.
+    std::set<std::string> rewritten;
     // The tables that need a back-fill which `repairs` withholds; true: it would not be enough.
     std::map<std::string, bool> unrepaired;
 };
