@@ -285,6 +285,19 @@ def without_repairs_a_replaced_key_column_is_a_problem(sync):
 
 
 @full_scenario
+def parts_follow_a_renamed_label(sync):
+    sync.source("""create type state as enum ('open', 'done');
+        create table t(id int primary key, s state check (s in ('open', 'done')),
+                       is_open bool generated always as (s = 'open') stored);
+        insert into t values (1, 'open')""")
+    sync.start(MIRROR).expect_same(PARTS)
+    sync.source("alter type state rename value 'open' to 'active'; insert into t values (2, 'active')")
+    sync.expect("select id, s::text, is_open from t", (1, "active", True), (2, "active", True))
+    sync.expect_same(PARTS)
+    sync.expect("select count(*) from weir.notes where definition::text ~ 'suspended'", 0)
+
+
+@full_scenario
 def a_new_label_is_renamed_at_once(sync):
     sync.source("""create type mood as enum ('a'); create table t(id int primary key, m mood);
         insert into t values (1, 'a')""")

@@ -88,6 +88,9 @@ FAMILIES = {
             "alter type e rename to former{n}; create type e as enum ('y', 'z', 'x'); "
             "alter table t alter a type e using a::text::e",
             "alter table t alter a type text", "alter table t alter a type e using a::text::e",
+            "alter table t add g bool generated always as (a = 'x') stored",
+            "alter table t add constraint k check (a in ('x', 'y'))", "alter table t drop constraint k",
+            "create index on t(id) where a = 'x'",
             "alter table t alter b type text[]", "alter table t add c e default 'y'",
             "alter table t alter c type numeric(5, {m}) using length(c::text) / 3.0",
             "alter table t alter c type numeric(5, {m})", "alter table t drop c",

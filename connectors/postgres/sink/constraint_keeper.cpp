@@ -45,6 +45,17 @@ bool may_prevent_change(const table_part& part) {
     return part.kind != part_kind::unique && (part.kind != part_kind::unique_index || !is_plain);
 }
 
+// The statement with the source's present SQL of a check, which a renamed enum label changes.
+// Empty if that makes no difference.
+std::string with_present_check(const std::string& statement, const table_part* defined) {
+    if (defined == nullptr || defined->kind != part_kind::check || !is_sql_clause(defined->sql))
+        return "";
+    const auto condition = statement.find(" CHECK (");
+    if (condition == std::string::npos) return "";
+    auto out = statement.substr(0, condition + 1) + defined->sql;
+    return without_public(out) == without_public(statement) ? "" : out;
+}
+
 }  // namespace
 
 void constraint_keeper::note_parts(table_feed& feed) {
@@ -277,7 +288,12 @@ database_result<void> constraint_keeper::force(table_feed& feed, const database_
 // applies.
 refusal constraint_keeper::add_again(const table_feed& feed, const std::string& sql,
                                      const table_part* defined) {
-    if (!sql.starts_with(owner_prefix)) return try_change(database_, sql, host_);
+    if (!sql.starts_with(owner_prefix)) {
+        auto refused = try_change(database_, sql, host_);
+        const auto present = with_present_check(sql, defined);
+        if (!refused || refused->empty() || present.empty()) return refused;
+        return try_change(database_, present, host_);
+    }
     if (defined == nullptr || !is_legal_name(defined->name) || !is_sql_clause(defined->sql))
         return "";
     if (defined->kind == part_kind::foreign_key && feed.table->name != feed.stored.source)

@@ -69,10 +69,11 @@ refusal part_builder::drop_outdated(table_feed& feed) {
         const bool stays = is_same_part(before, now);
         // ALTER CONSTRAINT and a renamed enum label change the SQL too, and the target's does not.
         // A new part with the same SQL may be on a new column that has taken a former one's name.
-        const bool may_differ =
-            !stays || after.id != before.id || now->kind != part_kind::generated;
-        const auto* own = may_differ ? part_named(*stored, name) : nullptr;
-        if (own != nullptr && (now == nullptr || !have_same_sql(*own, *now))) {
+        const auto* own = part_named(*stored, name);
+        const bool may_differ = !stays || after.id != before.id ||
+                                now->kind != part_kind::generated ||
+                                (own != nullptr && !have_same_literals(*own, *now));
+        if (own != nullptr && may_differ && (now == nullptr || !have_same_sql(*own, *now))) {
             if (auto refused = drop_or_rename(feed, *own, before.id); refused != "") return refused;
         }
         known.erase(name);

@@ -37,6 +37,19 @@ bool have_same_sql(const table_part& one, const table_part& other) {
     return one.kind == other.kind && without_public(one.sql) == without_public(other.sql);
 }
 
+bool have_same_literals(const table_part& one, const table_part& other) {
+    const auto literals = [](const table_part& part) {
+        std::string out;
+        bool is_inside = false;
+        for (const char each : part.sql) {
+            is_inside ^= each == '\'';
+            if (is_inside) out += each;
+        }
+        return out;
+    };
+    return literals(one) == literals(other);
+}
+
 bool is_validated(const table_part& before, const table_part& now) {
     return without_public(before.sql) == without_public(now.sql) + " NOT VALID";
 }

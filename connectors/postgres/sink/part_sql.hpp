@@ -13,6 +13,8 @@ std::string without_public(std::string sql);
 const table_part* part_named(const std::vector<table_part>& parts, const std::string& label);
 bool has_index(const table_part& part);
 bool have_same_sql(const table_part& one, const table_part& other);
+// Compares only the quoted constants, such as enum labels.
+bool have_same_literals(const table_part& one, const table_part& other);
 // Whether the only difference is that `before` is NOT VALID.
 bool is_validated(const table_part& before, const table_part& now);
 bool is_same_part(const known_part& before, const table_part* now);
