@@ -423,6 +423,18 @@ def a_truncate_spares_the_rows_of_another_sink(sync):
 
 
 @full_scenario
+def a_table_is_attached_under_the_name_of_its_root(sync):
+    sync.source(EVENTS + "create table apart(like events including all);"
+                "insert into apart values (1, 20)")
+    sync.start(MIRROR, {"publish.via.partition.root": True}).equal("apart")
+    sync.apply("events", "alter table events attach partition apart " + THIRD)
+    sync.problem("the source has attached table public.apart")
+    sync.target("drop table apart")
+    sync.until(lambda: not sync.weir.trace("copy"), "no problem remains")
+    sync.verb("verify", 0)
+
+
+@full_scenario
 def a_table_is_renamed_and_dropped_at_once(sync):
     sync.source("create table t(id int primary key); create table stays(id int primary key)")
     sync.start(MIRROR).streaming()

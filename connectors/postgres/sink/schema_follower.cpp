@@ -454,8 +454,11 @@ refusal schema_follower::remove(table_feed& feed) {
     const auto& name = feed.table->name;
     const auto& note = feed.noted->note;
     if (auto done = tables_.refresh(*feed.table); !done) return std::unexpected(done.error());
-    const bool is_gone = !feed.table->writer ||
-                         (feed.table->writer->table().is_partitioned && is_name_of_parent(name));
+    // If the target has attached it too, its rows now come from the root's topic.
+    const bool is_gone =
+        !feed.table->writer ||
+        (note.removed == "attached" && !feed.table->writer->table().root.empty()) ||
+        (feed.table->writer->table().is_partitioned && is_name_of_parent(name));
     const bool has_successor = std::ranges::any_of(tables_.all_feeds(), [&](const auto* each) {
         return each != &feed && is_followed(*each) && each->noted->note.origin == note.origin;
     });

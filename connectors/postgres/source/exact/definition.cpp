@@ -361,7 +361,7 @@ std::string removal_json(const table_removal& removal) {
     using base::json::value;
     return value::object({{"version", 2},
                           {"oid", removal.id},
-                          {"removed", removal.is_dropped ? "dropped" : "renamed"},
+                          {"removed", removal.cause},
                           {"dropped_parents", value::array_of(removal.dropped_parents)}})
         .dump();
 }

@@ -70,7 +70,7 @@ std::string definition_json(const table_definition& definition, name_adjustment 
 
 struct table_removal {
     oid id = 0;
-    bool is_dropped = false;  // otherwise it has another name
+    std::string_view cause;  // the member `removed`
     std::vector<oid> dropped_parents = {};
 };
 std::string removal_json(const table_removal& removal);

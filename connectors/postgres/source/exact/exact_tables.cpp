@@ -52,7 +52,8 @@ database_result<std::optional<table_removal>> find_removal(sql_session& on, cons
          place.via_root ? "t" : "f"});
     if (!found) return std::unexpected(found.error());
     if (found->is_true("is_named")) return std::nullopt;
-    table_removal out = {.id = table.id, .is_dropped = found->is_true("is_dropped")};
+    table_removal out = {.id = table.id,
+                         .cause = found->is_true("is_dropped") ? "dropped" : "renamed"};
     for (const auto& each : found->array("parents"))
         out.dropped_parents.push_back(number_from<oid>(each));
     return out;
@@ -468,18 +469,24 @@ void exact_events::write_removals(const change_place& place) {
     std::set<std::string> present;
     for (const auto* each : captured_tables(captured.tables, captured.via_root))
         present.insert(each->name());
+    std::set<oid> under_root;
+    for (const auto& each : captured.tables) {
+        if (captured.via_root && each.root != 0) under_root.insert(each.of.id);
+    }
     for (auto& [name, state] : tables_) {
         auto& layout = state.layout;
         if (layout.schema.empty() || present.contains(name) || failure_) continue;
         const auto table = relation_named(name, layout);
         const auto removal =
-            find_removal(*with_.opened.catalogue, table,
-                         {.parents = layout.parents, .via_root = captured.via_root});
+            under_root.contains(layout.id)
+                ? table_removal{.id = layout.id, .cause = "attached"}
+                : find_removal(*with_.opened.catalogue, table,
+                               {.parents = layout.parents, .via_root = captured.via_root});
         if (!removal) failure_ = removal.error();
         if (!removal || !*removal) continue;
         if (with_.settings.tables.captures(table.schema, table.table))
             write_event(table, removal_json(**removal), place);
-        if ((*removal)->is_dropped) parts_.erase(layout.id);
+        if ((*removal)->cause == "dropped") parts_.erase(layout.id);
         layout.schema.clear();
         layout.checksum.clear();
         changed_.insert(name);
