@@ -48,6 +48,29 @@ def verify_finds_a_lost_xml_declaration(sync):
 
 
 @full_scenario
+def composite_types_have_other_attributes(sync):
+    sync.source("create type spot as (lat int, lon int)")
+    sync.target("create type spot as (lon int, lat int)")
+    sync.both("""create type place as (at spot); create type same as (n int, gone int, m int[]);
+        create table t(id int primary key, a spot, b spot[], c place, d same)""")
+    sync.source("""alter type same drop attribute gone;
+        insert into t values (1, '(1,2)', '{"(1,2)"}', '("(1,2)")', '(1,)')""")
+    sync.target("alter type same drop attribute gone")
+    sync.start().streaming()
+    text = sync.verb("verify", 2)
+    assert "column c is not compared: its type has the attributes (at, at.lat, at.lon)" in text
+    assert re.findall(r"column (\w) is not compared", text) == ["a", "b", "c"], text
+    assert re.findall(r"the attributes of (\w)", sync.verb("cutover", 1)) == ["a", "b", "c"]
+
+
+@full_scenario
+def check_names_a_hash_of_an_enum(sync):
+    sync.source("""create type e as enum ('a'); create table t(v e primary key) partition by hash (v);
+        create table t0 partition of t for values with (modulus 1, remainder 0)""")
+    assert "set publish.via.partition.root" in sync.check(sync.components(), "--connect")[1]
+
+
+@full_scenario
 def check_names_topics_that_collide(sync):
     sync.source('create table "a.b"(id int primary key); create table a_b(id int primary key)')
     assert "differ only in a dot" in sync.check(sync.components(), "--connect")[1]

@@ -79,6 +79,17 @@ const std::string* uncopied_alias(const outline_column& column, const outline_ch
     return nullptr;
 }
 
+bool is_hashed_by_parent(const table_outline& outline, const std::string& column) {
+    return outline.parents && std::ranges::any_of(*outline.parents, [&](const auto& each) {
+               if (!each.partitioning.starts_with("HASH (")) return false;
+               auto key = each.partitioning.substr(4);
+               std::ranges::replace_if(
+                   key, [](char letter) { return std::string_view("(),\"").contains(letter); },
+                   ' ');
+               return key.contains(" " + column + " ");
+           });
+}
+
 }  // namespace
 
 std::vector<std::string> cautions_of(const target_table* table, const table_outline* source,
@@ -100,6 +111,11 @@ std::vector<std::string> cautions_of(const target_table* table, const table_outl
             out.push_back(
                 "column " + each.name +
                 " may refer to large objects, which are not copied; copy them with pg_dump");
+        if (!each.enum_name.empty() && is_hashed_by_parent(*source, each.name))
+            out.push_back(
+                "column " + each.name +
+                " is an enum in the key of a hash partitioning, so the target assigns its "
+                "rows to other partitions; set publish.via.partition.root = true in the source");
         if (each.base_type() == "xml" || each.base_type() == "xml[]")
             out.push_back("column " + each.name +
                           " is xml, which Postgres sends without its XML declaration and first "
@@ -204,7 +220,8 @@ std::vector<std::string> roundings_of(const outline_change& change, const target
         const auto index = table.index_of(each.name);
         if (const auto* alias = uncopied_alias(each, change, table))
             out.push_back("column " + each.name + " of table " + table.name.text() +
-                          " lacks the values of its former name " + *alias + "; ");
+                          " lacks the values of its former name " + *alias +
+                          "; make sure that the topic still has all records, ");
         if (earlier == nullptr || earlier->has_type_of(each) || !index) continue;
         const auto& column = table.columns[*index];
         const bool parses_text =

@@ -43,9 +43,14 @@ class target_check {
                        ", the table that it reads; change dsn or table");
             table_outline outline{.is_exact = true, .key = each.key};
             for (const auto& column : each.columns) {
-                outline.columns.push_back({column.name, column.type});
+                outline.columns.push_back({.name = column.name,
+                                           .type = column.type,
+                                           .enum_name = column.category == 'E' ? column.type : ""});
                 fields_.insert(fields_.end(), {column.name, each.topic + ":" + column.name});
             }
+            outline.parents.emplace();
+            for (const auto& parent : each.parents)
+                outline.parents->push_back({.name = {}, .partitioning = parent.partitioning});
             const auto table = read_target_table(session_, name).value_or(std::nullopt);
             for (const auto& text : cautions_of(table ? &*table : nullptr, &outline, options_))
                 report("warning: " + text);

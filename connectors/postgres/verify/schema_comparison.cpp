@@ -5,6 +5,7 @@
 #include <set>
 
 #include "base/text/lists.hpp"
+#include "connectors/postgres/verify/common_form.hpp"
 #include "connectors/postgres/verify/target_survey.hpp"
 
 namespace weir::connectors::postgres::verify {
@@ -12,7 +13,8 @@ namespace {
 
 constexpr std::size_t listed_names_max = 10;
 
-// The properties of each column. A serial column and an identity column are alike.
+// The properties of each column. A serial column and an identity column are alike. @ stands for
+// attributes_of_type.
 constexpr auto columns_query = R"(
 SELECT attname AS name, p.*, EXISTS (SELECT FROM pg_depend own
     JOIN pg_class s ON s.oid = own.refobjid AND s.relkind = 'S'
@@ -35,8 +37,7 @@ LEFT JOIN pg_attrdef d ON adrelid = attrelid AND adnum = attnum, LATERAL (VALUES
         || ARRAY(SELECT atttypid FROM pg_attribute WHERE attrelid = n.typrelid)) part)
     SELECT string_agg(enumlabel, ', ' ORDER BY enumtypid::regtype::text COLLATE "C", enumsortorder)
     FROM pg_enum JOIN nested ON enumtypid = id)),
-  ('attributes', (SELECT string_agg(b.attname, ', ' ORDER BY b.attnum) FROM pg_attribute b
-    WHERE b.attrelid = typrelid AND NOT b.attisdropped)),
+  ('attributes', @),
   ('primary key', CASE WHEN EXISTS (SELECT FROM pg_constraint WHERE conrelid = a.attrelid
     AND contype = 'p' AND a.attnum = ANY (conkey)) THEN 'yes' ELSE 'no' END),
   ('type', format_type(atttypid, atttypmod) || CASE WHEN attnotnull THEN ' NOT NULL' ELSE '' END)
@@ -121,7 +122,8 @@ class schema_comparison {
     explicit schema_comparison(const compared_servers& servers) : servers_(servers) {}
 
     database_result<void> compare_table(const target_name& table, const target_name& copy) const {
-        const auto columns = read(columns_query, {table.quoted()}, {copy.quoted()});
+        const auto columns =
+            read(applied(columns_query, attributes_of_type), {table.quoted()}, {copy.quoted()});
         if (!columns) return std::unexpected(columns.error());
         if (columns->copy.empty()) return {};  // the comparison of rows has reported it
         report_columns(copy, *columns);
@@ -145,7 +147,8 @@ class schema_comparison {
     }
 
   private:
-    database_result<both_sides> read(const char* query, const sql_session::parameter_list& source,
+    database_result<both_sides> read(const std::string& query,
+                                     const sql_session::parameter_list& source,
                                      const sql_session::parameter_list& copy) const {
         auto one = servers_.source.query(query, source);
         auto other = one ? servers_.copy.query(query, copy) : one;

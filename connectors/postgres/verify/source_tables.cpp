@@ -158,15 +158,18 @@ database_result<void> list_sourced(const wanted_topics& wanted, const ruled_colu
 // `attributes` selects attnum, attname, atttypid and atttypmod.
 database_result<std::vector<typed_column>> resolve_columns(sql_session& on,
                                                            const std::string& attributes) {
-    const auto found = on.query(
-        "WITH RECURSIVE own AS (" + attributes +
-        "), down AS (SELECT attnum, atttypid AS id, false AS is_array FROM own UNION ALL "
-        "SELECT attnum, CASE typtype WHEN 'd' THEN typbasetype ELSE typelem END, "
-        "is_array OR typtype <> 'd' FROM down JOIN pg_type t ON t.oid = id "
-        "WHERE typtype = 'd' OR typcategory = 'A') "
-        "SELECT attname, format_type(atttypid, atttypmod) AS type, typname, typcategory, is_array "
-        "FROM down JOIN own USING (attnum) JOIN pg_type t ON t.oid = id "
-        "WHERE typtype <> 'd' AND typcategory <> 'A' ORDER BY attnum");
+    const auto found =
+        on.query("WITH RECURSIVE own AS (" + attributes +
+                 "), down AS (SELECT attnum, atttypid AS id, false AS is_array FROM own UNION ALL "
+                 "SELECT attnum, CASE typtype WHEN 'd' THEN typbasetype ELSE typelem END, "
+                 "is_array OR typtype <> 'd' FROM down JOIN pg_type t ON t.oid = id "
+                 "WHERE typtype = 'd' OR typcategory = 'A') "
+                 "SELECT attname, format_type(atttypid, atttypmod) AS type, typname, typcategory, "
+                 "is_array, " +
+                 std::string(attributes_of_type) +
+                 " AS attributes "
+                 "FROM down JOIN own USING (attnum) JOIN pg_type t ON t.oid = id "
+                 "WHERE typtype <> 'd' AND typcategory <> 'A' ORDER BY attnum");
     if (!found) return std::unexpected(found.error());
     std::vector<typed_column> out;
     for (const auto& row : *found) {
@@ -174,7 +177,8 @@ database_result<std::vector<typed_column>> resolve_columns(sql_session& on,
                        .type = row.string("type"),
                        .element = row.string("typname"),
                        .category = row.letter("typcategory", 'X'),
-                       .is_array = row.is_true("is_array")});
+                       .is_array = row.is_true("is_array"),
+                       .attributes = row.string("attributes")});
     }
     return out;
 }

@@ -57,6 +57,9 @@ void plan_column(const typed_column& column, bool is_in_key, const copied_table&
     const auto form = common_form_of({.source = column, .copy = *target}, events);
     if (!form && column.is_hidden) return skip("its hidden values cannot be computed");
     if (!form) return skip("its type is " + column.type + ", but " + target->type + " in the copy");
+    if (!target->attributes.empty() && !column.is_hidden && target->attributes != column.attributes)
+        return skip("its type has the attributes (" + column.attributes + "), but (" +
+                    target->attributes + ") in the copy");
     if (const auto lost = lost_detail({.source = column, .copy = *target}); !lost.empty()) {
         // Only with `exact` can the sink keep a table's types.
         auto& list = events.format == event_format::exact && !plan.is_view ? plan.uncompared
