@@ -151,5 +151,17 @@ def while_weir_runs(sync):
     judge(sync, copies)
 
 
+@full_scenario
+def while_weir_crashes(sync):
+    """A crash may come between a definition and its truncate or back-fill."""
+    def crash(generator):
+        time.sleep(generator.choice([0, 0.2, 0.5, 1]))
+        if generator.random() < 0.6:
+            sync.crash_weir()
+    copies = begin(sync)
+    migrate(copies, crash)
+    judge(sync, copies)
+
+
 if __name__ == "__main__":
     main()
