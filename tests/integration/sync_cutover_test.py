@@ -151,6 +151,16 @@ def postgres_judges_views(sync):
 
 
 @full_scenario
+def a_step_renames_a_column_of_a_view(sync):
+    sync.source(SHOP)
+    rename = {"type": "ReplaceField$Value", "renames": "n:sales"}
+    sync.start({"from": ["totals"], "smt": [rename]}, {"compact": True},
+               view("totals", "SELECT person, count(*) AS n FROM shop.public.sale GROUP BY 1"))
+    sync.expect("select sum(sales) from totals", 40)
+    sync.verb("verify", 0)
+
+
+@full_scenario
 def a_database_moves(sync):
     sync.source(SHOP + """create table log(day int primary key) partition by range (day);
         create table log_1 partition of log default; insert into log values (1);

@@ -84,7 +84,7 @@ void plan_view(const sourced_table& view, const copied_table& copy, table_plan& 
     plan.source.from = "(SELECT v.*, hashtext(ROW(v.*)::text) AS xmin FROM (" + view.query + ") v)";
     for (const auto& each : copy.columns) {
         const auto is_same = [&](const typed_column& own) {
-            return base::equals_ignoring_case(own.name, each.name);
+            return base::equals_ignoring_case(own.field.empty() ? own.name : own.field, each.name);
         };
         if (!each.name.starts_with('_') && std::ranges::none_of(view.columns, is_same) &&
             std::ranges::count(view.excluded, each.name) == 0)
