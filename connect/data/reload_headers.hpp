@@ -17,9 +17,14 @@ inline constexpr std::string_view first_row_header = "__weir.reloaded";
 inline constexpr std::string_view any_topic = "*";
 // On each row of a back-fill with a condition.
 inline constexpr std::string_view partial_load_header = "__weir.partial";
-// On the first row of each chunk of a back-fill that the source has begun itself, unless its format
-// has definitions. Its value lists the table's columns that records lack, one per line.
+// On the first row of each chunk of a back-fill that the source has begun itself. Its value lists
+// the table's columns that records lack, one per line.
 inline constexpr std::string_view excluded_header = "__weir.excluded";
+// For readers whose transforms drop definitions. On the first row after a definition that changes
+// the older rows, its value lists those columns, one per line. On the first row of a back-fill of
+// the whole table, it is `all_rows`.
+inline constexpr std::string_view redefined_header = "__weir.redefined";
+inline constexpr std::string_view all_rows = "\n";
 // On a definition that may overtake the records of other topics, because no cut covers it.
 inline constexpr std::string_view unordered_header = "__weir.unordered";
 

@@ -435,6 +435,18 @@ def a_table_is_attached_under_the_name_of_its_root(sync):
 
 
 @full_scenario
+def a_partition_under_its_root_is_gone_before_a_survey(sync):
+    sync.source(EVENTS + ROWS)
+    sync.start(MIRROR, {"publish.via.partition.root": True}).equal("events")
+    sync.source("create table events_3 partition of events " + THIRD)
+    sync.apply("events", "insert into events values (20, 20)",
+               "alter table events_3 set (fillfactor = 50); insert into events values (21, 21)")
+    assert "rows again" not in sync.weir.log()
+    sync.apply("events", """create table brief partition of events for values from (30) to (40);
+        insert into events values (30, 30); drop table brief; insert into events values (0, 0)""")
+
+
+@full_scenario
 def a_table_is_renamed_and_dropped_at_once(sync):
     sync.source("create table t(id int primary key); create table stays(id int primary key)")
     sync.start(MIRROR).streaming()

@@ -37,6 +37,29 @@ def marked_rows_can_stay_and_their_marks_are_text(sync):
 
 
 @full_scenario
+def a_dropped_definition_is_a_problem_until_a_snapshot(sync):
+    sync.source("create table items(id int primary key, a text, b text);"
+                "insert into items values (1, 'a', 'b')")
+    sync.start(UPSERT | UNWRAP).equal("items")
+    sync.apply("items", "alter table items add plain int; insert into items values (2)")
+    sync.streaming()
+    assert not sync.weir.trace("copy")
+    for at, change in enumerate(["add n int default 4", "rename a to c"]):
+        sync.source(f"alter table items {change}; insert into items values ({at} + 3)")
+        problem(sync, "copy", f"lack the values of column {'nc'[at]}")
+        snapshot(sync, "shop")
+        recovers(sync, "copy")
+
+
+@full_scenario
+def an_excluded_column_is_a_problem_without_definitions(sync):
+    sync.source("create table items(id int primary key, a text); insert into items values (1, 'a')")
+    sync.start(UPSERT | UNWRAP).equal("items")
+    sync.reload(sync.components(UPSERT | UNWRAP, {"columns.exclude": ["public.items.a"]}))
+    problem(sync, "copy", "keeps its clear values")
+
+
+@full_scenario
 def source_unwraps(sync):
     skipped_delete_is_a_problem(sync, UPSERT, PLAIN | UNWRAP)
 

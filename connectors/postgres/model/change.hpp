@@ -72,9 +72,10 @@ enum class snapshot_marker : std::uint8_t {
 struct change_place {
     lsn at;  // of this change
     snapshot_marker snapshot = snapshot_marker::no;
-    std::int64_t now_us = 0;         // when it was processed: the envelope's ts_*
-    bool is_partial = false;         // the row is of a back-fill with a condition
-    std::string_view excluded = {};  // the value of the row's excluded_header; empty: none
+    std::int64_t now_us = 0;          // when it was processed: the envelope's ts_*
+    bool is_partial = false;          // the row is of a back-fill with a condition
+    std::string_view excluded = {};   // the value of the row's excluded_header; empty: none
+    std::string_view redefined = {};  // see data::redefined_header
 
     bool operator==(const change_place&) const = default;
 };

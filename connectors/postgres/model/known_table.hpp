@@ -49,6 +49,9 @@ struct publication_shape {
     bool operator==(const publication_shape&) const = default;
 };
 
+// The `since` of a partition that only the stream has shown so far.
+inline constexpr std::uint32_t only_streamed = UINT32_MAX;
+
 struct known_table {
     std::string name;         // "schema.table" of its records: a partition's may be its root's
     oid id = 0;               // of the relation that holds the rows; 0: not known (version 1)

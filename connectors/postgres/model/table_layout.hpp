@@ -45,6 +45,7 @@ struct table_layout {
     std::string schema = {};
     std::vector<oid> parents = {};
     partition_links links = {};  // the last ones that the stream has surely passed
+    std::string redefined = {};  // for the next row; see data::redefined_header
 
     bool operator==(const table_layout&) const = default;
 };

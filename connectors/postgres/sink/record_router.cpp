@@ -206,6 +206,12 @@ database_result<void> record_router::add_row(const routed& input, const weir_rec
     if (!excluded.empty() && tables_.notes().note_excluded(*input.feed.noted, excluded))
         input.feed.mappings.erase(std::next(input.feed.mappings.begin()),
                                   input.feed.mappings.end());
+    if (!value.is_event() && input.record.header_count > 0) {
+        const auto redefined = header_text(input.record, data::redefined_header);
+        if (!redefined.empty() && input.feed.outline)
+            tables_.notes().note_redefined(*input.feed.noted, *input.feed.outline, redefined,
+                                           input.record.timestamp_ms);
+    }
     auto& mapping = **found;
     const auto& key = mapping.key();
     const bool is_update = value.op() == 'u' || has_header(input.record, "__debezium.oldkey");

@@ -518,6 +518,28 @@ bool table_notes::note_excluded(noted_table& table, std::string_view names) {
     return table.note.hidden_columns.size() != hidden;
 }
 
+void table_notes::note_redefined(noted_table& table, const table_outline& outline,
+                                 std::string_view names, std::int64_t record_ms) {
+    auto& note = table.note;
+    if (names == connect::data::all_rows) {
+        if (!note.flaw.empty() && note.flawed_ms != 0 && record_ms >= note.flawed_ms)
+            set(table, &table_note::is_reloading);
+        return;
+    }
+    if (!table.is_copy || !note.is_written || !note.flaw.empty()) return;
+    for (const auto name : base::split(names, '\n')) {
+        if (outline.find(name) == nullptr || !options_.writes(table.stored.topic, name)) continue;
+        set_flaw(table, "the older rows of table " + table.stored.target.text() +
+                            " lack the values of column " + std::string(name) +
+                            ", which the source has added or renamed, because a transform has "
+                            "dropped that definition; run `weir snapshot` for the source's table");
+        // The back-fill may be in the topic already.
+        note.flawed_ms = record_ms;
+        table.has_new_flaw = false;
+        return;
+    }
+}
+
 void table_notes::find_clear_values(noted_table& table) {
     auto& columns = table.note.hidden_columns;
     const auto began_ms = base::steady_ms();

@@ -98,6 +98,9 @@ class table_notes {
     // The source names the columns that it leaves out, one per line. Both return whether that
     // changes which columns are hidden.
     bool note_excluded(noted_table& table, std::string_view names);
+    // A row without its event has data::redefined_header.
+    void note_redefined(noted_table& table, const table_outline& outline, std::string_view names,
+                        std::int64_t record_ms);
     // The first load begins in a table that has rows, and no other writer.
     database_result<void> note_filled(noted_table& table);
     // The topics whose tables may have such rows.

@@ -90,6 +90,7 @@ class postgres_source : public sdk::source {
     void look_for_rewrites();
     void note_key_collisions();
     void note_streamed_name(const relation& streamed, lsn commit);
+    void note_streamed_partition(const relation& root, oid partition, lsn commit);
     void note_surveyed_names(const known_tables& now);
     void report(const std::vector<finding>& findings);
     void warn_once(const std::string& text);
@@ -219,7 +220,7 @@ class postgres_source : public sdk::source {
     std::string loading_queue_;       // the back-fill's state that loading_ reflects
     std::set<std::string> suspects_;  // topics whose tables await a survey
     std::set<std::string> waiting_;   // tables whose back-fill is owed, but not queued
-    std::map<oid, lsn> named_at_;     // the survey that found a table under its name
+    std::map<oid, lsn> named_at_;     // the survey that found a table renamed, or a root stale
     std::set<std::string> known_topics_;
     std::map<std::string, std::uint32_t> due_topics_;  // for the host to create, with table ids
     std::vector<std::string> untruncated_;             // those of them that get no truncate event

@@ -73,9 +73,9 @@ void postgres_source::create_events() {
             suspect(*table);
     };
     const auto on_signal = [this](std::span<const cell> row) { receive_signal(row); };
-    events_ = std::make_unique<stream_events>(
-        stream_events::tools{host_, &settings_, writer_.get(), &types_, &metrics_, &columns_,
-                             exact_.get(), on_described, on_signal});
+    events_ = std::make_unique<stream_events>(stream_events::tools{
+        host_, &settings_, writer_.get(), &types_, &metrics_, &columns_, exact_.get(), on_described,
+        on_signal, std::bind_front(&postgres_source::note_streamed_partition, this)});
     events_->start(opened_.at);
 }
 

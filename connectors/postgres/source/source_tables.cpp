@@ -110,6 +110,15 @@ void postgres_source::note_streamed_name(const relation& streamed, lsn commit) {
     loading_is_stale_ = tables_are_due_ = needs_survey_ = true;
 }
 
+void postgres_source::note_streamed_partition(const relation& root, oid partition, lsn commit) {
+    if (!stored_.tables || !opened_.captured.via_root) return;
+    const auto read_at = named_at_.find(root.id);
+    if (read_at != named_at_.end() && commit < read_at->second) return;
+    if (!settings_.tables.captures(root.schema, root.table)) return;
+    if (add_streamed_partition(root, partition, *stored_.tables))
+        tables_are_due_ = needs_survey_ = true;
+}
+
 // The back-fill of a renamed table also covers the changes that the stream has yet to reach.
 void postgres_source::note_surveyed_names(const known_tables& now) {
     std::erase_if(named_at_, [&](const auto& each) { return each.second < events_->reached().at; });
@@ -153,6 +162,10 @@ void postgres_source::begin_backfill() {
     std::erase_if(stored_.earlier.unrepaired,
                   [&](const auto& each) { return owed.whole.contains(each.first); });
     note_surveyed_names(owed.known);
+    for (const auto& each : opened_.captured.tables) {
+        if (each.kind == 'p' && owed.stale.contains(each.name()))
+            named_at_[each.of.id] = opened_.captured.server.now;
+    }
     tables_are_due_ |= stored_.tables != owed.known;
     stored_.tables = std::move(owed.known);
     forbidden_ = std::move(owed.forbidden);

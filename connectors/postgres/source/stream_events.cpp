@@ -274,6 +274,8 @@ std::optional<open_failure> stream_events::change(const pgoutput::change& of,
     if (known == nullptr)
         return wrong("received a row of relation " + std::to_string(of.relation) +
                      " before its Relation message");
+    if (const auto last = std::exchange(described_, 0); last != 0 && last != of.relation)
+        with_.on_partition(*known, last, item.in->commit);
     const auto columns = known->columns.size();
     const bool fits = (of.after.empty() || of.after.size() == columns) &&
                       (of.before.empty() || of.before.size() == columns);
@@ -291,6 +293,7 @@ std::optional<open_failure> stream_events::change(const pgoutput::change& of,
 
 std::optional<open_failure> stream_events::truncate(const pgoutput::truncate& of,
                                                     const stream_item& item) {
+    described_ = 0;
     for (const auto each : of.relations) {
         const auto* known = relations_.find(each);
         if (known == nullptr)
@@ -328,7 +331,7 @@ void stream_events::write(const row_change& row, const stream_item& item, table_
         return;
     }
     if (table.defers_key) collisions_.see(row);
-    const change_place place = {.at = item.at, .now_us = now_us_};
+    change_place place = {.at = item.at, .now_us = now_us_};
     const bool is_due = with_.exact == nullptr || with_.exact->admit(row, *item.in, place);
     const auto problem = is_due ? with_.writer->row(row, item.in, place) : std::string_view();
     ++*table.count;
@@ -346,11 +349,11 @@ void stream_events::write_chunk(lsn at, std::uint32_t transaction_id) {
     const auto* chunk = backfill_->chunk();
     place.is_partial = chunk != nullptr && chunk->is_partial;
     with_.counted->counts().events += rows.size();
-    if (with_.exact != nullptr) return with_.exact->watermark(*backfill_, place);
-    const transaction_context blocking = {.id = transaction_id, .committed_us = now_us_};
     const auto excluded = !rows.empty() && chunk->is_required
                               ? excluded_columns(*chunk->of, with_.settings->events)
                               : "";
+    if (with_.exact != nullptr) return with_.exact->watermark(*backfill_, place, excluded);
+    const transaction_context blocking = {.id = transaction_id, .committed_us = now_us_};
     for (std::size_t index = 0; index < rows.size(); ++index) {
         place.excluded = index == 0 ? std::string_view(excluded) : "";
         place.snapshot = backfill_->marker(index);
@@ -381,6 +384,7 @@ bool stream_events::read_labels() {
 
 std::optional<open_failure> stream_events::describe(const pgoutput::relation_message& of,
                                                     const stream_item& item) {
+    described_ = of.id;
     // The next query reports an error.
     if (with_.exact != nullptr && item.in != nullptr) (void)commit_.query(*catalogue_, item.in->id);
     auto live = read_table(*catalogue_, of.id);

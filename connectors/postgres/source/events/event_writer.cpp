@@ -108,6 +108,8 @@ class event_writer::state {
         if (place.is_partial && records_.size() > first) mark(connect::data::partial_load_header);
         if (!place.excluded.empty() && records_.size() > first)
             mark(connect::data::excluded_header, memory_.copy(place.excluded));
+        if (!place.redefined.empty() && records_.size() > first)
+            mark(connect::data::redefined_header, memory_.copy(place.redefined));
         if (!reloading_.empty() && change.op == operation::read && records_.size() > first &&
             reloading_.erase(std::string(table_->topic())) > 0)
             mark(connect::data::first_row_header);
@@ -467,10 +469,12 @@ class event_writer::state {
     void mark(std::string_view name) { mark(name, table_->topic()); }
 
     void mark(std::string_view name, std::string_view value) {
-        const auto headers = memory_.take_array<weir_header>(1);
-        headers[0] = {sdk::text(name), fixed_.text_value(value)};
-        records_.back().headers = headers.data();
-        records_.back().header_count = 1;
+        auto& record = records_.back();
+        const auto headers = memory_.take_array<weir_header>(record.header_count + 1);
+        std::copy_n(record.headers, record.header_count, headers.begin());
+        headers.back() = {sdk::text(name), fixed_.text_value(value)};
+        record.headers = headers.data();
+        ++record.header_count;
     }
 
     std::string_view truncate() {

@@ -402,6 +402,19 @@ std::string_view reason_to_read(const table_layout& before, const table_definiti
     return {};
 }
 
+std::vector<std::string> redefined_columns(const table_layout& before,
+                                           const table_definition& now) {
+    std::vector<std::string> out;
+    if (before.id != now.id) return out;
+    for (const auto& each : now.columns) {
+        const auto former = number_of_column(before.columns, each.name);
+        if (each.number == 0 || former == each.number) continue;
+        if (former != 0 || each.missing || has_number(before.columns, each.number))
+            out.push_back(each.name);
+    }
+    return out;
+}
+
 bool replaces_key_column(const table_layout& before, const table_definition& now) {
     if (before.id != now.id || before.key != now.key) return false;
     return std::ranges::any_of(now.columns, [&](const defined_column& each) {

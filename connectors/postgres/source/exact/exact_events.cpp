@@ -13,11 +13,16 @@ void exact_events::before_read(const row_change& row, const change_place& place)
 }
 
 bool exact_events::admit(const row_change& row, const transaction_context& in,
-                         const change_place& place) {
+                         change_place& place) {
     const auto& bound = bindings_[row.of->version];
     if (bound.table == nullptr || bound.epoch != bound.table->epoch)
         define_streamed(*row.of, place);
     prepare_row(bound, row, place);
+    if (auto& layout = bound.table->layout; !layout.redefined.empty() && !row.after.empty()) {
+        redefined_ = std::exchange(layout.redefined, {});
+        changed_.insert(row.of->schema + "." + row.of->table);
+        if (layout.owed == owed_repair::none) place.redefined = redefined_;
+    }
     return bound.table != passing_ || pass_.take(row, in);
 }
 

@@ -41,9 +41,10 @@ class exact_events {
     // After a Relation message. `live` is the table in the catalog.
     void described(const relation& table, std::optional<table_facts> live);
     // Before each streamed change. False: the change is held back, and must not be written.
-    bool admit(const row_change& row, const transaction_context& in, const change_place& place);
-    // After a watermark. Writes the rows of its chunk.
-    void watermark(const backfill& reading, const change_place& place);
+    // What it sets in `place` lives until the next call.
+    bool admit(const row_change& row, const transaction_context& in, change_place& place);
+    // After a watermark. Writes the rows of its chunk; see data::excluded_header.
+    void watermark(const backfill& reading, const change_place& place, std::string_view excluded);
     // Between transactions: all that was committed before `place` is written.
     void reach(const change_place& place) {
         if (surveyed_at_ || !to_truncate_.empty()) catch_up(place);
@@ -121,7 +122,7 @@ class exact_events {
     std::multiset<oid> defined_ids() const;
     // Returns the renamed tables that have no definition yet, and so get no event.
     std::vector<relation> write_truncates(const change_place& place);
-    void write_chunk(const backfill& reading, const change_place& place);
+    void write_chunk(const backfill& reading, const change_place& place, std::string_view excluded);
 
     tools with_;
     std::map<std::string, table_state> tables_;            // by "schema.table"
@@ -133,6 +134,7 @@ class exact_events {
     bool has_added_label_ = false;
     bool has_renamed_label_ = false;  // the catalog no longer has a label of the row
     arena scratch_;
+    std::string redefined_;  // of the last row
 
     std::optional<lsn> surveyed_at_;
     std::vector<queued_truncate> to_truncate_;

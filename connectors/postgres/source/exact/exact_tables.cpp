@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/time/clock.hpp"
+#include "connect/data/reload_headers.hpp"
 #include "connectors/postgres/source/events/record_names.hpp"
 #include "connectors/postgres/source/exact/exact_events.hpp"
 #include "connectors/postgres/source/rules/hashing.hpp"
@@ -332,6 +333,8 @@ void exact_events::adopt(const relation& table, table_definition next, const cha
     if ((is_new_link || !next.is_streamed) &&
         std::exchange(state.layout.links, next.links) != next.links)
         changed_.insert(layout_name(table));
+    for (const auto& each : redefined_columns(state.layout, next))
+        state.layout.redefined += adjusted_name(each, with_.settings.events.field_names) + '\n';
     adopt_layout(state.layout, next);
     state.layout.schema = table.schema;
     if (next.parents) state.layout.parents.clear();
@@ -559,7 +562,8 @@ void exact_events::queued(const owed_tables& plan) {
         set_owed(name, owed_repair::none);
 }
 
-void exact_events::watermark(const backfill& reading, const change_place& place) {
+void exact_events::watermark(const backfill& reading, const change_place& place,
+                             std::string_view excluded) {
     if (const auto* begun = reading.begun()) {
         const auto name = begun->schema + "." + begun->table;
         auto& state = tables_[name];
@@ -570,17 +574,18 @@ void exact_events::watermark(const backfill& reading, const change_place& place)
     }
     const auto* chunk = reading.chunk();
     if (chunk == nullptr) return;
-    if (chunk->of) write_chunk(reading, place);
+    if (chunk->of) write_chunk(reading, place, excluded);
     if (chunk->is_of_one_snapshot && !chunk->ends_table) return;
     passing_ = nullptr;
     pass_.abandon();
 }
 
-void exact_events::write_chunk(const backfill& reading, const change_place& place) {
+void exact_events::write_chunk(const backfill& reading, const change_place& place,
+                               std::string_view excluded) {
     constexpr std::string_view altered = "was altered during its back-fill";
     const auto& chunk = *reading.chunk();
     const auto& table = chunk.of->of;
-    const auto& state = state_of(table);
+    auto& state = state_of(table);
     const auto before = state.layout;
     const auto is_unknown = [&](const column& each) { return !with_.types.contains(each.type); };
     if (std::ranges::any_of(table.columns, is_unknown)) refresh_types();
@@ -595,9 +600,15 @@ void exact_events::write_chunk(const backfill& reading, const change_place& plac
             pass_.begin_rows(chunk.seen);
         }
     }
+    auto first = place;
+    first.excluded = excluded;
+    if (chunk.begins_table && !chunk.is_partial) {
+        first.redefined = connect::data::all_rows;
+        if (!std::exchange(state.layout.redefined, {}).empty()) changed_.insert(layout_name(table));
+    }
     for (const auto& row : reading.rows()) {
         before_read(row, place);
-        (void)with_.writer.row(row, nullptr, place);
+        (void)with_.writer.row(row, nullptr, &row == reading.rows().data() ? first : place);
     }
     if (!chunk.is_of_one_snapshot || !chunk.ends_table) return;
     for (const auto& each : pass_.held())

@@ -249,8 +249,10 @@ class comparison {
         const auto same_name =
             std::ranges::equal_range(history_.known->tables, now.name, {}, &known_table::name);
         const auto same = std::ranges::find(same_name, now.id, &known_table::id);
-        if (same != same_name.end()) return &*same;
-        return same_name.empty() ? nullptr : &same_name.front();
+        if (same != same_name.end() && same->since != only_streamed) return &*same;
+        const auto other = std::ranges::find_if(
+            same_name, [](const known_table& each) { return each.since != only_streamed; });
+        return other == same_name.end() ? nullptr : &*other;
     }
 
     bool is_owed(const table_facts& table, const known_table* before) const {
@@ -337,13 +339,23 @@ std::string mark_other_name(const relation& streamed, const std::vector<table_fa
     for (const auto id : holders) {
         if (is_read_later(id)) continue;
         const auto before = std::ranges::find(known.tables, id, &known_table::id);
-        if (before == known.tables.end()) continue;
+        if (before == known.tables.end() || before->since == only_streamed) continue;
         if (before->name == name) break;
         for (auto& part : known.tables)
             part.shape.had_other_name |= part.name == before->name;
         return before->name;
     }
     return {};
+}
+
+bool add_streamed_partition(const relation& root, oid partition, known_tables& known) {
+    const known_table added = {
+        .name = root.schema + "." + root.table, .id = partition, .since = only_streamed};
+    const auto siblings =
+        std::ranges::equal_range(known.tables, added.name, {}, &known_table::name);
+    if (std::ranges::count(siblings, partition, &known_table::id) > 0) return false;
+    known.tables.insert(std::ranges::upper_bound(siblings, added), added);
+    return true;
 }
 
 owed_tables find_owed(const std::vector<table_facts>& all, bool via_root, known_tables now,

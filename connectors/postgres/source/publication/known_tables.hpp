@@ -26,6 +26,10 @@ std::string mark_other_name(const relation& streamed, const std::vector<table_fa
                             bool via_root, const std::function<bool(oid)>& is_read_later,
                             known_tables& known);
 
+// Adds a partition whose rows the stream has under its root's name, so that a survey notices if it
+// is gone again. Returns false if it is known.
+bool add_streamed_partition(const relation& root, oid partition, known_tables& known);
+
 struct capture_history {
     std::optional<known_tables> known;  // none: this is the first stream
     backfill_state left;                // what a run before was reading
