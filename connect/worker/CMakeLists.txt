@@ -4,7 +4,7 @@ weir_library(weir_worker_core core/supervision.cpp core/offset_tracker.cpp core/
   COLD core/cut_format.cpp core/step_schedule.cpp core/silence.cpp core/memory_ledger.cpp
        core/commit_mark.cpp
        core/table_topics.cpp core/offset_note.cpp core/change_lists.cpp
-       core/row_comparison.cpp core/sql_stamp.cpp core/key_form.cpp core/key_notations.cpp
+       core/row_comparison.cpp core/sql_stamp.cpp core/key_form.cpp
   LINK weir_base weir_json)
 weir_library(weir_worker plugin_task.cpp task_metrics.cpp used_topics.cpp
   dead_letter_writer.cpp record_decoder.cpp record_encoder.cpp record_failure.cpp sink_reader.cpp
@@ -23,6 +23,6 @@ weir_library(weir_worker plugin_task.cpp task_metrics.cpp used_topics.cpp
        output_survey.cpp view_plan.cpp view_remains.cpp replaced_rows.cpp
        former_rows.cpp row_replay.cpp partition_records.cpp source_changes.cpp
        state_owner.cpp delivery_marks.cpp partition_growth.cpp unwrapped_remains.cpp
-       output_growth.cpp replay_problem.cpp table_records.cpp takeover_keys.cpp
+       output_growth.cpp replay_problem.cpp table_records.cpp takeover_keys.cpp key_notations.cpp
   LINK weir_worker_core weir_stores weir_errors weir_kafka_clients weir_plugin weir_column_types
        weir_base weir_converters weir_pipeline weir_state)

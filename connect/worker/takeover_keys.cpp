@@ -7,7 +7,7 @@
 #include "base/log.hpp"
 #include "connect/data/value.hpp"
 #include "connect/worker/core/key_form.hpp"
-#include "connect/worker/core/key_notations.hpp"
+#include "connect/worker/key_notations.hpp"
 #include "connect/worker/record_encoder.hpp"
 
 namespace weir::connect::worker {
@@ -34,7 +34,7 @@ write_result takeover_keys::compare(cut_input& cluster, const kafka::topic_info&
                                     const kafka::record& own, const weir_schema* key_schema) {
     const bool writes_avro = setup_.component->key_converter.is_avro();
     const auto own_key = own.key ? base::as_text(*own.key) : "";
-    core::key_notations notations(own_key, columns_of(key_schema));
+    key_notations notations(own_key, columns_of(key_schema));
     std::string difference;
     bool has_same_form = false;
     bool has_own_record = false;

@@ -1,10 +1,10 @@
 // Goal: a sample of stored keys reveals another notation, and never a difference where there is
 // none. Method: keys as Connect's converters write them under each of Debezium's modes.
-#include "connect/worker/core/key_notations.hpp"
+#include "connect/worker/key_notations.hpp"
 
 #include <gtest/gtest.h>
 
-namespace weir::connect::worker::core {
+namespace weir::connect::worker {
 namespace {
 
 using data::encoding;
@@ -71,4 +71,4 @@ TEST(key_notations, reads_keys_with_schemas_as_text_and_of_one_value) {
 }
 
 }  // namespace
-}  // namespace weir::connect::worker::core
+}  // namespace weir::connect::worker

@@ -10,7 +10,7 @@
 
 #include "connect/data/column_types.hpp"
 
-namespace weir::connect::worker::core {
+namespace weir::connect::worker {
 
 class key_notations {
   public:
@@ -33,4 +33,4 @@ class key_notations {
     std::vector<column> columns_;
 };
 
-}  // namespace weir::connect::worker::core
+}  // namespace weir::connect::worker

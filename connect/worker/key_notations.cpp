@@ -1,4 +1,4 @@
-#include "connect/worker/core/key_notations.hpp"
+#include "connect/worker/key_notations.hpp"
 
 #include <fmt/format.h>
 
@@ -10,7 +10,7 @@
 #include "base/text/lists.hpp"
 #include "base/text/numbers.hpp"
 
-namespace weir::connect::worker::core {
+namespace weir::connect::worker {
 namespace {
 
 using data::encoding;
@@ -186,4 +186,4 @@ std::string key_notations::difference() const {
     return {};
 }
 
-}  // namespace weir::connect::worker::core
+}  // namespace weir::connect::worker
