@@ -291,7 +291,8 @@ def parts_follow_a_renamed_label(sync):
                        is_open bool generated always as (s = 'open') stored);
         insert into t values (1, 'open')""")
     sync.start(MIRROR).expect_same(PARTS)
-    sync.source("alter type state rename value 'open' to 'active'; insert into t values (2, 'active')")
+    sync.source("alter type state rename value 'open' to 'active';"
+                "insert into t values (2, 'active')")
     sync.expect("select id, s::text, is_open from t", (1, "active", True), (2, "active", True))
     sync.expect_same(PARTS)
     sync.expect("select count(*) from weir.notes where definition::text ~ 'suspended'", 0)

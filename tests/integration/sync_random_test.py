@@ -1,18 +1,18 @@
-#!/usr/bin/env python3
-"""Random migrations never leave a copy different from its source in silence. Each family of tables
-has its own sink. In the end, its copy equals the source by plain SQL, or /health has a problem about
-it; and `weir verify` exits with 0 only for an equal copy.
+"""Goal: random migrations never leave a copy different from its source in silence. Method: each
+family of tables has its own sink. In the end, its copy equals the source by plain SQL, or /health
+has a problem about it; and `weir verify` exits with 0 only for an equal copy.
 
 WEIR_SEED selects the migrations, and WEIR_FAMILIES the families, with commas between."""
 import collections
+import contextlib
 import json
 import os
 import random
 import re
-import time
 
 import psycopg2
 
+from node import wait_for
 from pipeline_process import weir
 from sync_pair import LARGE, SECONDS, full_scenario, main
 from sync_random_families import FAMILIES, draw
@@ -80,8 +80,8 @@ class Copy:
     def row_difference(self):
         for table, in self.sync.source(TABLES.format(self.name)):
             columns = ", ".join(map(identifier, self.sync.source.columns(table)))
-            if found := self.compare(f"select left(r, 40), md5(r) from (select row({columns})::text "
-                                     f"from {table}) rows(r)"):
+            rows = f"select row({columns})::text from {table}"
+            if found := self.compare(f"select left(r, 40), md5(r) from ({rows}) rows(r)"):
                 return f"{table}: {found}"
         return ""
 
@@ -100,21 +100,30 @@ def begin(sync):
     sync.source(LARGE)
     copies = [Copy(sync, f"f{at}", KINDS[at % len(KINDS)]) for at in range(SCHEMAS)]
     options = {"schema.evolution": "mirror", "triggers": "skip"}
-    sync.source("create table marks(id int primary key)")
+    sync.source("create table marks(id serial primary key)")
     sync.start({"from": ["shop.public.marks"]}, more="".join(
         sync.sink(each.name, {**options, "from": [f"shop.{each.name}.*"]}) for each in copies))
     sync.until(lambda: not any(each.difference() for each in copies), "the first load")
     return copies
 
 
+def catch_up(sync, change=""):
+    sync.apply("marks", change + "insert into marks default values")
+
+
+def maybe_catch_up(sync, generator):
+    """A rewrite makes the source survey the catalog."""
+    change = generator.choice([None, None, "", "alter table marks alter id type int using id + 0;"])
+    if change is not None:
+        catch_up(sync, change)
+
+
 def judge(sync, copies):
-    sync.apply("marks", "insert into marks values (1)")
-    deadline, unequal = time.monotonic() + SECONDS, copies
-    while any(not each.problems() for each in unequal) and time.monotonic() < deadline:
-        time.sleep(0.5)
-        unequal = [each for each in copies if each.difference()]
+    catch_up(sync)
+    with contextlib.suppress(AssertionError):
+        wait_for(lambda: all(each.problems() for each in copies if each.difference()), SECONDS, "")
     faults = []
-    for each in unequal:
+    for each in filter(Copy.difference, copies):
         if problems := each.problems():
             print(each.report(f"has the problem {problems[0]:.700}"))
         else:
@@ -145,9 +154,9 @@ def while_weir_is_down(sync):
 
 @full_scenario
 def while_weir_runs(sync):
-    """The pauses decide which migrations the source's survey of the catalog sees together."""
+    """The waits decide which migrations the source's survey of the catalog sees together."""
     copies = begin(sync)
-    migrate(copies, lambda generator: time.sleep(generator.choice([0, 0, 0.3, 2.5])))
+    migrate(copies, lambda generator: maybe_catch_up(sync, generator))
     judge(sync, copies)
 
 
@@ -155,7 +164,7 @@ def while_weir_runs(sync):
 def while_weir_crashes(sync):
     """A crash may come between a definition and its truncate or back-fill."""
     def crash(generator):
-        time.sleep(generator.choice([0, 0.2, 0.5, 1]))
+        maybe_catch_up(sync, generator)
         if generator.random() < 0.6:
             sync.crash_weir()
     copies = begin(sync)

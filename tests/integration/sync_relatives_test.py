@@ -102,7 +102,8 @@ def a_new_child_is_the_first_to_lose_a_column(sync):
     sync.source("create table meter(id int primary key, a text, b text)")
     sync.start(MIRROR).streaming()
     follow(sync, """create table gas(primary key (id)) inherits (meter);
-        create table biogas(primary key (id)) inherits (gas); insert into biogas values (1, 1, 1)""",
+        create table biogas(primary key (id)) inherits (gas);
+        insert into biogas values (1, 1, 1)""",
            "alter table meter drop b; insert into biogas values (2, 2)")
     sync.identical("meter", "gas", "biogas")
 

@@ -26,7 +26,8 @@ def cutover_compares_the_schemas(sync):
 @full_scenario
 def cutover_compares_domain_defaults_and_names(sync):
     sync.source("""create domain state as text default 'new';
-        create table t(id int constraint own_name primary key, a state); insert into t values (1)""")
+        create table t(id int constraint own_name primary key, a state);
+        insert into t values (1)""")
     sync.start().streaming()
     text = sync.verb("cutover", 1)
     for part in ("missing: the target's public.t lacks the default of a",
@@ -65,7 +66,8 @@ def composite_types_have_other_attributes(sync):
 
 @full_scenario
 def check_names_a_hash_of_an_enum(sync):
-    sync.source("""create type e as enum ('a'); create table t(v e primary key) partition by hash (v);
+    sync.source("""create type e as enum ('a');
+        create table t(v e primary key) partition by hash (v);
         create table t0 partition of t for values with (modulus 1, remainder 0)""")
     assert "set publish.via.partition.root" in sync.check(sync.components(), "--connect")[1]
 

@@ -16,7 +16,8 @@ namespace weir::connectors::postgres {
 // Values are printed without these names.
 inline constexpr std::string_view attributes_of_type = R"((
   WITH RECURSIVE nested AS (SELECT t.oid AS id, '{}'::name[] AS path, '{}'::int[] AS place UNION ALL
-    SELECT part.id, path || part.name, place || part.rank FROM nested JOIN pg_type n ON n.oid = nested.id,
+    SELECT part.id, path || part.name, place || part.rank
+    FROM nested JOIN pg_type n ON n.oid = nested.id,
     LATERAL (SELECT unnest(ARRAY[n.typelem, n.typbasetype]), '{}'::name[], '{}'::int[] UNION ALL
       SELECT atttypid, ARRAY[attname], ARRAY[attnum::int] FROM pg_attribute
       WHERE attrelid = n.typrelid AND attnum > 0 AND NOT attisdropped) part(id, name, rank)
