@@ -3,6 +3,7 @@
 #include <thread>
 
 #include "base/text/glob.hpp"
+#include "base/text/lists.hpp"
 #include "connect/sdk/host_settings.hpp"
 #include "connectors/postgres/database/failure.hpp"
 #include "connectors/postgres/sink/sink.hpp"
@@ -247,9 +248,10 @@ sdk::outcome postgres_sink::verify(const sdk::settings& given, const sdk::verifi
         if (!found->tables.empty()) sources.push_back(std::move(*found));
     }
     if (sources.empty()) {
-        return sdk::fatal(
-            "there is nothing to compare: `from` must match tables of a postgres source in this "
-            "pipeline, or views of the tables of one such source");
+        return sdk::fatal("there is nothing to compare: `from` (" +
+                          base::join(options.inputs, ", ") +
+                          ") must match tables of a postgres source in this "
+                          "pipeline, or views of the tables of one such source");
     }
     options.connection.application_name = "weir";
     const auto copy = sql_session::open(options.connection);
