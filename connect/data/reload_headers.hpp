@@ -21,8 +21,8 @@ inline constexpr std::string_view partial_load_header = "__weir.partial";
 // the table's columns that records lack, one per line.
 inline constexpr std::string_view excluded_header = "__weir.excluded";
 // For readers whose transforms drop definitions. On the first row after a definition that changes
-// the older rows, its value lists those columns, one per line. On the first row of a back-fill of
-// the whole table, it is `all_rows`.
+// the older rows, its value lists those columns, one per line. In the first chunk of a back-fill
+// of the whole table, it is `all_rows`.
 inline constexpr std::string_view redefined_header = "__weir.redefined";
 inline constexpr std::string_view all_rows = "\n";
 // On a definition that may overtake the records of other topics, because no cut covers it.

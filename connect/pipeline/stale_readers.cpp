@@ -256,6 +256,8 @@ topic_users users_of(const component_list& all, const component& source, const s
             if (keeper == nullptr) continue;
             (each->kind == component_kind::transform ? out.view : out.copy) =
                 fmt::format("{}.{}", table_of(keeper->kind), keeper->name);
+            out.loses_definitions |= keeper != each || std::ranges::any_of(each->smt, may_unwrap) ||
+                                     std::ranges::any_of(source.smt, may_unwrap);
         }
     }
     if (const auto* writer = only_writer(all, topic))

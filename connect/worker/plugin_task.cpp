@@ -8,6 +8,7 @@
 #include "base/log.hpp"
 #include "base/time/clock.hpp"
 #include "connect/data/value.hpp"
+#include "connect/pipeline/stale_readers.hpp"
 #include "connect/worker/task_memory.hpp"
 
 namespace weir::connect::worker {
@@ -70,7 +71,9 @@ plugin_host::plugin_host(const task_setup& setup)
     : who_(task_name(setup)),
       metrics_(setup.metrics),
       control_(setup.control),
-      memory_(setup.memory) {
+      memory_(setup.memory),
+      options_(setup.options),
+      component_(setup.component) {
     host_ = {.size = sizeof(weir_host),
              .abi_version = WEIR_ABI_VERSION,
              .context = this,
@@ -80,7 +83,8 @@ plugin_host::plugin_host(const task_setup& setup)
              .set_problem = &plugin_host::set_problem,
              .is_loading = &plugin_host::is_loading,
              .input_topic = &plugin_host::input_topic,
-             .batch_bytes_max = &plugin_host::batch_bytes_max};
+             .batch_bytes_max = &plugin_host::batch_bytes_max,
+             .loses_definitions = &plugin_host::loses_definitions};
 }
 
 void plugin_host::log(void* context, std::uint32_t level, weir_text line) {
@@ -118,6 +122,19 @@ std::uint8_t plugin_host::is_loading(void* context, std::uint64_t index) {
 weir_text plugin_host::input_topic(void* context, std::uint64_t index) {
     const auto topics = static_cast<const plugin_host*>(context)->facts_.input_topics;
     return index < topics.size() ? topics[index] : weir_text{};
+}
+
+std::uint8_t plugin_host::loses_definitions(void* context, weir_text topic) {
+    const auto* self = static_cast<const plugin_host*>(context);
+    if (!self->component_ || !self->options_ || !self->options_->users_of) return 0;
+    const auto& source = *self->component_;
+    // A step may route the records to any of these.
+    const auto topics = source.smt.empty() ? std::vector{std::string(data::view(topic))}
+                                           : pipeline::output_patterns(source);
+    const auto loses = [&](const std::string& each) {
+        return self->options_->users_of(source.name, each).loses_definitions;
+    };
+    return std::ranges::any_of(topics, loses) ? 1 : 0;
 }
 
 std::uint64_t plugin_host::batch_bytes_max(void* context) {

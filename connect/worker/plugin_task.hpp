@@ -50,12 +50,15 @@ class plugin_host {
     static std::uint8_t is_loading(void* context, std::uint64_t index);
     static weir_text input_topic(void* context, std::uint64_t index);
     static std::uint64_t batch_bytes_max(void* context);
+    static std::uint8_t loses_definitions(void* context, weir_text topic);
 
     record_facts facts_;
     std::string who_;
     std::shared_ptr<task_metrics> metrics_;
     std::shared_ptr<run_control> control_;
     std::shared_ptr<const task_memory> memory_;
+    std::shared_ptr<const worker_options> options_;
+    std::shared_ptr<const pipeline::component> component_;
     weir_host host_ = {};
 };
 

@@ -1,6 +1,7 @@
 """Goal: a table that a sink fills by key with unwrapped rows has the protections of any other copy.
 Method: short scenarios (sync_pair.py), each with the step in the source, in the sink, and with
 Connect's schemas in place of the types header."""
+from postgres_capture import component
 from sync_edits import PLAIN, TOPIC, problem, recovers, reset, snapshot, start_items, stopped
 from sync_pair import EVOLVING, full_scenario, main
 
@@ -36,27 +37,55 @@ def marked_rows_can_stay_and_their_marks_are_text(sync):
     sync.expect("select id from items where __deleted = 'true' and __op = 'd'", 1)
 
 
-@full_scenario
-def a_dropped_definition_is_a_problem_until_a_snapshot(sync):
-    sync.source("create table items(id int primary key, a text, b text);"
-                "insert into items values (1, 'a', 'b')")
-    sync.start(UPSERT | UNWRAP).equal("items")
+ITEMS = "create table items(id int primary key, a text, b text); insert into items values (1, 1, 2)"
+SWAP = "".join(f"alter table items rename {old} to {new};" for old, new in ("ax", "ba", "xb"))
+
+
+def rows_are_read_again(sync, sink, source=None, more=""):
+    sync.source(ITEMS)
+    sync.start(sink, source, more).equal("items")
     sync.apply("items", "alter table items add plain int; insert into items values (2)")
-    sync.streaming()
+    assert "rows again" not in sync.weir.log()
+    sync.apply("items", "alter table items add n int default 4; insert into items values (3)", SWAP)
     assert not sync.weir.trace("copy")
-    for at, change in enumerate(["add n int default 4", "rename a to c"]):
-        sync.source(f"alter table items {change}; insert into items values ({at} + 3)")
-        problem(sync, "copy", f"lack the values of column {'nc'[at]}")
-        snapshot(sync, "shop")
-        recovers(sync, "copy")
 
 
 @full_scenario
-def an_excluded_column_is_a_problem_without_definitions(sync):
-    sync.source("create table items(id int primary key, a text); insert into items values (1, 'a')")
-    sync.start(UPSERT | UNWRAP).equal("items")
-    sync.reload(sync.components(UPSERT | UNWRAP, {"columns.exclude": ["public.items.a"]}))
-    problem(sync, "copy", "keeps its clear values")
+def the_sink_drops_definitions(sync):
+    rows_are_read_again(sync, UPSERT | UNWRAP)
+
+
+@full_scenario
+def the_source_drops_definitions(sync):
+    rows_are_read_again(sync, UPSERT, UNWRAP)
+
+
+@full_scenario
+def a_transform_drops_definitions(sync):
+    sql = {"sql": "SELECT * FROM shop.public.items WHERE id < 9", "to": "small"}
+    rows_are_read_again(sync, UPSERT | {"from": ["small"]},
+                        more=component("transform", "small", sql, None))
+
+
+@full_scenario
+def a_later_sink_has_a_problem_until_a_snapshot(sync):
+    sync.source(ITEMS)
+    sync.start({"table": "direct"}).streaming()
+    sync.source("alter table items add n int default 4; insert into items values (2)")
+    sync.expect("select n from direct", 4, 4)
+    sync.reload(sync.components({"table": "direct"}) + sync.sink("late", UPSERT | UNWRAP))
+    problem(sync, "late", "lack the values of column n")
+    snapshot(sync, "shop")
+    recovers(sync, "late")
+
+
+@full_scenario
+def a_renamed_column_is_excluded_in_the_source(sync):
+    sink = UPSERT | {"smt": [*UNWRAP["smt"], {"type": "ReplaceField$Value", "renames": "a:z"}]}
+    sync.source(ITEMS)
+    sync.start(sink).expect("select z from items", "1")
+    sync.reload(sync.components(sink, {"columns.exclude": ["public.items.a"]}))
+    problem(sync, "copy", "column z .* keeps its clear values")
 
 
 @full_scenario

@@ -318,6 +318,16 @@ void exact_events::describe_former_children(const table_layout& before, table_de
     }
 }
 
+// The host knows only the readers of this pipeline, so the others get a header.
+void exact_events::note_redefined(const relation& table, const std::vector<std::string>& columns) {
+    const auto& options = with_.settings.events;
+    if (!columns.empty() && with_.host.loses_definitions(topic_of(table, options)))
+        return owe(table,
+                   "has a renamed column or a new default, which a transform does not pass on");
+    for (const auto& each : columns)
+        state_of(table).layout.redefined += adjusted_name(each, options.field_names) + '\n';
+}
+
 void exact_events::adopt(const relation& table, table_definition next, const change_place& place) {
     auto& state = state_of(table);
     next.is_collation_ahead = has_collation_ahead(state.definition, next);
@@ -333,8 +343,7 @@ void exact_events::adopt(const relation& table, table_definition next, const cha
     if ((is_new_link || !next.is_streamed) &&
         std::exchange(state.layout.links, next.links) != next.links)
         changed_.insert(layout_name(table));
-    for (const auto& each : redefined_columns(state.layout, next))
-        state.layout.redefined += adjusted_name(each, with_.settings.events.field_names) + '\n';
+    note_redefined(table, redefined_columns(state.layout, next));
     adopt_layout(state.layout, next);
     state.layout.schema = table.schema;
     if (next.parents) state.layout.parents.clear();
@@ -600,15 +609,16 @@ void exact_events::write_chunk(const backfill& reading, const change_place& plac
             pass_.begin_rows(chunk.seen);
         }
     }
-    auto first = place;
-    first.excluded = excluded;
+    auto marked = place;
+    marked.excluded = excluded;
     if (chunk.begins_table && !chunk.is_partial) {
-        first.redefined = connect::data::all_rows;
+        marked.redefined = connect::data::all_rows;
         if (!std::exchange(state.layout.redefined, {}).empty()) changed_.insert(layout_name(table));
     }
     for (const auto& row : reading.rows()) {
         before_read(row, place);
-        (void)with_.writer.row(row, nullptr, &row == reading.rows().data() ? first : place);
+        (void)with_.writer.row(row, nullptr, marked);
+        marked.excluded = {};
     }
     if (!chunk.is_of_one_snapshot || !chunk.ends_table) return;
     for (const auto& each : pass_.held())
