@@ -294,7 +294,7 @@ typedef struct weir_host {
        UINT64_MAX for no limit. It changes with the load, so ask in each poll() or put(). A single
        record may be larger. May be null, or beyond `size`. */
     uint64_t (*batch_bytes_max)(void* context);
-    /* For a source: 1 if a view or a copy gets the rows of `topic`, as the source names it, through
+    /* For a source: 1 if a copy gets the rows of `topic`, as the source names it, through
        a transform that drops definition events. May be null, or beyond `size`. */
     uint8_t (*loses_definitions)(void* context, weir_text topic);
 } weir_host;

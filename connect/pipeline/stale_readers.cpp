@@ -96,6 +96,22 @@ bool keeps_rows(const component& reader) {
     return reader.is_stateful || (reader.kind == component_kind::sink && reader.type == "postgres");
 }
 
+// A back-fill would duplicate the rows of a sink that appends, or of a view over a stream.
+bool is_copy_without_definitions(const component& source, const component& reader,
+                                 const component& keeper) {
+    if (keeper.kind != component_kind::sink) return false;
+    const auto inserts = keeper.settings.text("insert.mode");
+    const auto keys = keeper.settings.text("primary.key.mode");
+    if (inserts == "insert" || keys == "none" || keys == "kafka") return false;
+    const auto has_step = [&](auto matches) {
+        return std::ranges::any_of(source.smt, matches) || std::ranges::any_of(reader.smt, matches);
+    };
+    // Only events and the rows of tables have a key by default.
+    if (has_step(may_unwrap) || std::ranges::any_of(reader.routes, &data::stream_route::is_log))
+        return !inserts.empty() || !keys.empty();
+    return &keeper != &reader || has_step(extends_keys);
+}
+
 // True if no component names this topic as its output, so `AS _topic` may write it.
 bool may_be_computed(const component_list& all, const std::string& input) {
     const auto names_it = [&](const std::string& output) {
@@ -256,8 +272,7 @@ topic_users users_of(const component_list& all, const component& source, const s
             if (keeper == nullptr) continue;
             (each->kind == component_kind::transform ? out.view : out.copy) =
                 fmt::format("{}.{}", table_of(keeper->kind), keeper->name);
-            out.loses_definitions |= keeper != each || std::ranges::any_of(each->smt, may_unwrap) ||
-                                     std::ranges::any_of(source.smt, may_unwrap);
+            out.loses_definitions |= is_copy_without_definitions(source, *each, *keeper);
         }
     }
     if (const auto* writer = only_writer(all, topic))

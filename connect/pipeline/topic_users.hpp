@@ -43,7 +43,7 @@ struct topic_users {
     bool has_captured_events = false;  // its only writer is a capture that does not unwrap
     // Its records are captured rows without their operation, or stateless results of those.
     bool has_unwrapped_rows = false;
-    bool loses_definitions = false;  // a view or a copy gets its rows without definition events
+    bool loses_definitions = false;  // a copy gets its rows without definition events
 };
 
 }  // namespace weir::connect::pipeline

@@ -255,6 +255,12 @@ bool keeps_tables_apart(const component& source) {
            std::ranges::none_of(source.smt, mixes);
 }
 
+bool extends_keys(const data::transform_step& step) {
+    return (step.type.ends_with("ByLogicalTableRouter") ||
+            step.type.ends_with("ToLogicalTopicRouter")) &&
+           option_of(step, "key.enforce.uniqueness") != "false";
+}
+
 bool may_unwrap(const data::transform_step& step) {
     return step.type.ends_with("ExtractNewRecordState") ||
            step.type.ends_with("UnwrapFromEnvelope");

@@ -27,6 +27,8 @@ bool keeps_tables_apart(const component& source);
 
 // Whether the step unwraps events. It then drops truncates.
 bool may_unwrap(const data::transform_step& step);
+// Whether it is a router that adds the table's name to each key. It then drops definitions.
+bool extends_keys(const data::transform_step& step);
 // Whether it also turns a delete into a row, and drops the tombstone.
 bool rewrites_deletes(const data::transform_step& step);
 // Whether the step unwraps events, and drops both a delete and its tombstone.

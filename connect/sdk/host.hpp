@@ -62,7 +62,7 @@ class host {
         return from_->batch_bytes_max != nullptr ? from_->batch_bytes_max(from_->context)
                                                  : SIZE_MAX;
     }
-    // For a source: whether a view or a copy gets the topic's rows without its definition events.
+    // For a source: whether a copy gets the topic's rows without its definition events.
     bool loses_definitions(std::string_view topic) const {
         if (from_ == nullptr || from_->size <= offsetof(weir_host, loses_definitions)) return false;
         return from_->loses_definitions != nullptr &&

@@ -128,9 +128,10 @@ std::uint8_t plugin_host::loses_definitions(void* context, weir_text topic) {
     const auto* self = static_cast<const plugin_host*>(context);
     if (!self->component_ || !self->options_ || !self->options_->users_of) return 0;
     const auto& source = *self->component_;
-    // A step may route the records to any of these.
-    const auto topics = source.smt.empty() ? std::vector{std::string(data::view(topic))}
-                                           : pipeline::output_patterns(source);
+    if (source.kind != pipeline::component_kind::source) return 0;
+    // The first pattern is that of the source's own names; the others are those of its routers.
+    auto topics = pipeline::output_patterns(source);
+    topics.front() = data::view(topic);
     const auto loses = [&](const std::string& each) {
         return self->options_->users_of(source.name, each).loses_definitions;
     };

@@ -447,6 +447,16 @@ def a_partition_under_its_root_is_gone_before_a_survey(sync):
 
 
 @full_scenario
+def a_table_is_briefly_a_partition_under_its_root(sync):
+    sync.source(EVENTS + "create table apart(like events including all);"
+                "insert into apart values (1, 20), (2, 21)")
+    sync.start(MIRROR, {"publish.via.partition.root": True}).equal("apart")
+    sync.apply("events apart", "alter table events attach partition apart " + THIRD + """
+        update events set v = 'new'; delete from events where id = 1;
+        alter table events detach partition apart""")
+
+
+@full_scenario
 def a_table_is_renamed_and_dropped_at_once(sync):
     sync.source("create table t(id int primary key); create table stays(id int primary key)")
     sync.start(MIRROR).streaming()

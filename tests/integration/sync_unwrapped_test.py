@@ -80,12 +80,26 @@ def a_later_sink_has_a_problem_until_a_snapshot(sync):
 
 
 @full_scenario
-def a_renamed_column_is_excluded_in_the_source(sync):
-    sink = UPSERT | {"smt": [*UNWRAP["smt"], {"type": "ReplaceField$Value", "renames": "a:z"}]}
+def a_router_drops_definitions(sync):
+    router = {"type": "ByLogicalTableRouter", "topic.regex": ".*", "topic.replacement": "shop.all"}
+    rows_are_read_again(sync, EVOLVING | {"table": "items"}, {"smt": [router]})
+
+
+@full_scenario
+def a_sink_that_appends_causes_no_back_fill(sync):
     sync.source(ITEMS)
-    sync.start(sink).expect("select z from items", "1")
-    sync.reload(sync.components(sink, {"columns.exclude": ["public.items.a"]}))
-    problem(sync, "copy", "column z .* keeps its clear values")
+    sync.start(UNWRAP | {"table": "items", "insert.mode": "insert"}).equal("items")
+    sync.source("alter table items add n int default 4; insert into items values (2)")
+    sync.expect("select id from items", 1, 2)
+    assert "rows again" not in sync.weir.log()
+
+
+@full_scenario
+def an_excluded_column_is_a_problem_without_definitions(sync):
+    sync.source(ITEMS)
+    sync.start(UPSERT | UNWRAP).equal("items")
+    sync.reload(sync.components(UPSERT | UNWRAP, {"columns.exclude": ["public.items.a"]}))
+    problem(sync, "copy", "keeps its clear values")
 
 
 @full_scenario

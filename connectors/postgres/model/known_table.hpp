@@ -74,8 +74,10 @@ struct known_tables {
 
     bool operator==(const known_tables&) const = default;
     bool has(std::string_view name) const {
-        return std::ranges::binary_search(
+        const auto named = std::ranges::equal_range(
             tables, name, {}, [](const known_table& each) { return std::string_view(each.name); });
+        return std::ranges::any_of(named,
+                                   [](const auto& each) { return each.since != only_streamed; });
     }
 };
 

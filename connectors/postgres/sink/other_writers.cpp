@@ -23,6 +23,12 @@ database_result<std::string> find_shard(sql_session& on, const sink_options& opt
     const auto writers = read_other_writers(on, options, feed);
     if (!writers) return std::unexpected(writers.error());
     for (const auto& [name, committed_us] : *writers) {
+        const auto present = on.query("SELECT FROM " + state_table(options, "notes") +
+                                          " WHERE sink = $1 AND target_schema = $2 AND "
+                                          "target_table = $3 AND definition ->> 'left' IS NULL",
+                                      {name, feed.target.schema, feed.target.table});
+        if (!present) return std::unexpected(present.error());
+        if (present->empty()) continue;
         if (known[name] == runs_beside) return name;
         const auto is_connected = is_sink_connected(on, {options.state_schema, name}, options);
         if (!is_connected) return std::unexpected(is_connected.error());

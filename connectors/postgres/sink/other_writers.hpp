@@ -17,7 +17,8 @@ inline constexpr std::int64_t runs_beside = -1;
 database_result<writer_times> read_other_writers(sql_session& on, const sink_options& options,
                                                  const stored_table& feed);
 
-// Another sink of the table that is connected, or has run beside this one; empty if there is none.
+// Another sink that still reads a topic for the table, and is connected or has run beside this one.
+// Empty if there is none.
 database_result<std::string> find_shard(sql_session& on, const sink_options& options,
                                         const stored_table& feed, writer_times known);
 

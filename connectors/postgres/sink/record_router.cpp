@@ -203,8 +203,7 @@ database_result<void> record_router::add_row(const routed& input, const weir_rec
     if (!found) return std::unexpected(found.error());
     const auto excluded = header_text(input.record, data::excluded_header);
     // Without the other mappings, the sink notices when the column returns.
-    if (!excluded.empty() &&
-        tables_.notes().note_excluded(*input.feed.noted, excluded, !value.is_event()))
+    if (!excluded.empty() && tables_.notes().note_excluded(*input.feed.noted, excluded))
         input.feed.mappings.erase(std::next(input.feed.mappings.begin()),
                                   input.feed.mappings.end());
     if (!value.is_event() && input.record.header_count > 0) {

@@ -509,16 +509,11 @@ bool table_notes::note_columns(noted_table& table, const outline_change& change)
     return note.hidden_columns.size() != hidden;
 }
 
-bool table_notes::note_excluded(noted_table& table, std::string_view names, bool may_be_renamed) {
+bool table_notes::note_excluded(noted_table& table, std::string_view names) {
     const auto hidden = table.note.hidden_columns.size();
-    const auto& absent = table.note.absent_columns;
     for (const auto name : base::split(names, '\n')) {
-        if (absent.contains(std::string(name))) {
+        if (table.note.absent_columns.contains(std::string(name)))
             hide_column(table, std::string(name), true);
-        } else if (may_be_renamed) {
-            for (const auto& each : absent)
-                hide_column(table, each, true);
-        }
     }
     return table.note.hidden_columns.size() != hidden;
 }

@@ -97,8 +97,7 @@ class table_notes {
     bool note_columns(noted_table& table, const outline_change& change);
     // The source names the columns that it leaves out, one per line. Both return whether that
     // changes which columns are hidden.
-    // `may_be_renamed`: a transform may have given them other names.
-    bool note_excluded(noted_table& table, std::string_view names, bool may_be_renamed);
+    bool note_excluded(noted_table& table, std::string_view names);
     // A row without its event has data::redefined_header.
     void note_redefined(noted_table& table, const table_outline& outline, std::string_view names,
                         std::int64_t record_ms);

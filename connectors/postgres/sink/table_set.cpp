@@ -545,7 +545,8 @@ database_result<void> table_set::truncate(table_feed& feed, const weir_record& r
         return {};
     }
     // Before the first back-fill, as under a table's new name, the rows are not from this topic.
-    if (is_reload && noted.may_begin_load && feed.outline && !feed.outline->key.empty())
+    const bool begins_copy = noted.may_begin_load && noted.is_copy && options_.deletes;
+    if (is_reload && begins_copy && feed.outline && !feed.outline->key.empty())
         return begin_load(feed);
     const auto shard = options_.truncates ? shard_of(feed) : "";
     if (!shard) return std::unexpected(shard.error());

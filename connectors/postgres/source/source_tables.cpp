@@ -114,6 +114,10 @@ void postgres_source::note_streamed_partition(const relation& root, oid partitio
     if (!stored_.tables || !opened_.captured.via_root) return;
     const auto read_at = named_at_.find(root.id);
     if (read_at != named_at_.end() && commit < read_at->second) return;
+    // After a reconnect, the stream may describe a table whose rows it then leaves out.
+    const auto found = std::ranges::find(opened_.captured.tables, root.id,
+                                         [](const table_facts& each) { return each.of.id; });
+    if (found != opened_.captured.tables.end() && found->kind != 'p') return;
     if (!settings_.tables.captures(root.schema, root.table)) return;
     if (add_streamed_partition(root, partition, *stored_.tables))
         tables_are_due_ = needs_survey_ = true;
@@ -127,7 +131,7 @@ void postgres_source::note_surveyed_names(const known_tables& now) {
         const auto named =
             std::ranges::equal_range(stored_.tables->tables, each.name, {}, &known_table::name);
         const auto before = std::ranges::find(named, each.id, &known_table::id);
-        if (before == named.end() || before->shape.had_other_name)
+        if (before == named.end() || before->shape.had_other_name || before->since == only_streamed)
             named_at_[each.id] = opened_.captured.server.now;
     }
 }

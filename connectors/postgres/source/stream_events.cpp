@@ -274,8 +274,9 @@ std::optional<open_failure> stream_events::change(const pgoutput::change& of,
     if (known == nullptr)
         return wrong("received a row of relation " + std::to_string(of.relation) +
                      " before its Relation message");
-    if (const auto last = std::exchange(described_, 0); last != 0 && last != of.relation)
-        with_.on_partition(*known, last, item.in->commit);
+    if (const auto [root, partition] = std::exchange(described_, {});
+        root == of.relation && partition != root)
+        with_.on_partition(*known, partition, item.in->commit);
     const auto columns = known->columns.size();
     const bool fits = (of.after.empty() || of.after.size() == columns) &&
                       (of.before.empty() || of.before.size() == columns);
@@ -293,7 +294,7 @@ std::optional<open_failure> stream_events::change(const pgoutput::change& of,
 
 std::optional<open_failure> stream_events::truncate(const pgoutput::truncate& of,
                                                     const stream_item& item) {
-    described_ = 0;
+    described_ = {};
     for (const auto each : of.relations) {
         const auto* known = relations_.find(each);
         if (known == nullptr)
@@ -384,7 +385,7 @@ bool stream_events::read_labels() {
 
 std::optional<open_failure> stream_events::describe(const pgoutput::relation_message& of,
                                                     const stream_item& item) {
-    described_ = of.id;
+    described_ = {described_.second, of.id};
     // The next query reports an error.
     if (with_.exact != nullptr && item.in != nullptr) (void)commit_.query(*catalogue_, item.in->id);
     auto live = read_table(*catalogue_, of.id);

@@ -140,7 +140,7 @@ class stream_events {
     std::uint32_t first_transaction_ = 0;
     commit_wait commit_;
     bool types_are_stale_ = false;
-    oid described_ = 0;  // since the last change
+    std::pair<oid, oid> described_;  // the last two tables since the last change
     position reached_;
     std::uint32_t last_transaction_ = 0;
     lsn stop_;

@@ -321,7 +321,8 @@ void exact_events::describe_former_children(const table_layout& before, table_de
 // The host knows only the readers of this pipeline, so the others get a header.
 void exact_events::note_redefined(const relation& table, const std::vector<std::string>& columns) {
     const auto& options = with_.settings.events;
-    if (!columns.empty() && with_.host.loses_definitions(topic_of(table, options)))
+    if (!columns.empty() && can_back_fill(table) &&
+        with_.host.loses_definitions(topic_of(table, options)))
         return owe(table,
                    "has a renamed column or a new default, which a transform does not pass on");
     for (const auto& each : columns)
@@ -343,7 +344,8 @@ void exact_events::adopt(const relation& table, table_definition next, const cha
     if ((is_new_link || !next.is_streamed) &&
         std::exchange(state.layout.links, next.links) != next.links)
         changed_.insert(layout_name(table));
-    note_redefined(table, redefined_columns(state.layout, next));
+    if (place.snapshot != snapshot_marker::yes)
+        note_redefined(table, redefined_columns(state.layout, next));
     adopt_layout(state.layout, next);
     state.layout.schema = table.schema;
     if (next.parents) state.layout.parents.clear();
@@ -611,7 +613,8 @@ void exact_events::write_chunk(const backfill& reading, const change_place& plac
     }
     auto marked = place;
     marked.excluded = excluded;
-    if (chunk.begins_table && !chunk.is_partial) {
+    const bool is_part_of_root = chunk.of->is_leaf && with_.opened.captured.via_root;
+    if (chunk.begins_table && !chunk.is_partial && !is_part_of_root) {
         marked.redefined = connect::data::all_rows;
         if (!std::exchange(state.layout.redefined, {}).empty()) changed_.insert(layout_name(table));
     }

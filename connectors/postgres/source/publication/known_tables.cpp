@@ -87,6 +87,10 @@ class comparison {
             const auto& each = out_.to_read.tables[index];
             if (each.condition.empty()) reading_.emplace(each.schema + "." + each.name, index);
         }
+        if (!history_.known) return;
+        for (const auto& each : history_.known->tables) {
+            if (each.since == only_streamed) streamed_under_.emplace(each.id, each.name);
+        }
     }
 
     void add(const holder& each) {
@@ -103,8 +107,13 @@ class comparison {
         if (is_wanted && each.named != each.table) roots_.emplace(now.name, each);
         const auto drift = drift_of(each, before);
         const bool is_listed = history_.owed.contains(now.name);
-        const bool is_due = is_listed || (drift ? drift->needs_read && history_.repairs
-                                                : is_owed(*each.table, before));
+        const auto [first, last] = streamed_under_.equal_range(now.id);
+        const bool was_partition =
+            history_.repairs &&
+            std::any_of(first, last, [&](const auto& root) { return root.second != now.name; });
+        const bool is_due =
+            is_listed || was_partition ||
+            (drift ? drift->needs_read && history_.repairs : is_owed(*each.table, before));
         if (drift) warn_of(each, *drift, is_wanted && is_due);
         if (drift && drift->needs_read && is_wanted && !history_.repairs)
             out_.unrepaired[now.name] |=
@@ -119,7 +128,8 @@ class comparison {
         if (history_.can_read) {
             const bool is_unknown = history_.known && !history_.known->has(now.name);
             const bool is_stale =
-                history_.truncates && (drift ? leaves_rows(*each.table, *drift) : is_unknown);
+                history_.truncates &&
+                (was_partition || (drift ? leaves_rows(*each.table, *drift) : is_unknown));
             if (is_stale) out_.stale.insert(now.name);
             if (is_new_and_rewritten(*each.table, before)) out_.rewritten.insert(now.name);
             read(each, is_stale || is_listed);
@@ -303,7 +313,8 @@ class comparison {
     owed_tables out_;
     std::unordered_map<std::string, std::size_t> reading_;  // place in out_.to_read
     std::set<std::pair<std::string, oid>> present_;
-    std::unordered_map<std::string, holder> roots_;  // one partition of each
+    std::multimap<oid, std::string> streamed_under_;  // the roots of the only_streamed partitions
+    std::unordered_map<std::string, holder> roots_;   // one partition of each
 };
 
 }  // namespace
