@@ -20,7 +20,7 @@ std::string compare(encoding type, const std::string& own, const keys& stored,
 
 std::string compare_values(encoding type, const std::string& own, keys stored) {
     for (auto& each : stored)
-        each = R"({"id":)" + each + "}";
+        each.insert(0, R"({"id":)").append("}");
     return compare(type, R"({"id":)" + own + "}", stored);
 }
 
