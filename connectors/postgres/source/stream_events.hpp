@@ -45,8 +45,8 @@ class stream_events {
         std::function<void(const table_facts&, const relation&, lsn)> on_described = {};
         // Called with each row that is inserted into the signal table.
         std::function<void(std::span<const cell>)> on_signal = {};
-        // Called with the table of a row, the other one that was described for that row, and the
-        // position of the commit. That is the row's partition, if it has its root's name.
+        // Called when Postgres describes a root and then one of its partitions before a row. The
+        // arguments are the root, the partition's OID, and the position of the commit.
         std::function<void(const relation&, oid, lsn)> on_partition = {};
     };
     explicit stream_events(const tools& with);
@@ -140,7 +140,7 @@ class stream_events {
     std::uint32_t first_transaction_ = 0;
     commit_wait commit_;
     bool types_are_stale_ = false;
-    std::pair<oid, oid> described_;  // the last two tables since the last change
+    std::pair<oid, oid> described_;  // by the last two Relation messages since the last change
     position reached_;
     std::uint32_t last_transaction_ = 0;
     lsn stop_;
