@@ -19,6 +19,18 @@ def a_detached_partition_keeps_its_columns(sync):
 
 
 @full_scenario
+def a_dropped_parent_takes_its_childless_partitions_along(sync):
+    sync.source(EVENTS + ROWS + f"""
+        create table events_3 partition of events {THIRD[:-1]} partition by hash (id);
+        create table events_4 partition of events_3 for values with (modulus 1, remainder 0)""")
+    sync.start(MIRROR).streaming()
+    tables = "select relname from pg_class where relname ~ '^events(_.)?$'"
+    for each in ("events_4", "events"):
+        sync.source(f"drop table {each}")
+        sync.expect_same(tables)
+
+
+@full_scenario
 def a_partition_first_meets_a_column_with_its_second_type(sync):
     sync.source(EVENTS + ROWS)
     sync.start(MIRROR).streaming()

@@ -331,12 +331,9 @@ database_result<void> schema_follower::drop_namesake(table_feed& feed,
         if (!done) return done;
     }
     // A partition that is left may be the user's.
-    const auto left = database_.session().query(
-        "SELECT FROM pg_partition_tree($1::oid) JOIN pg_class c ON c.oid = relid WHERE relkind <> "
-        "'p'",
-        {std::to_string(feed.table->writer->table().id)});
-    if (!left) return std::unexpected(left.error());
-    if (!left->empty()) return replaced_parent(feed);
+    const auto has_leaves = tree_.has_leaves(feed.table->writer->table());
+    if (!has_leaves) return std::unexpected(has_leaves.error());
+    if (*has_leaves) return replaced_parent(feed);
     done = as_obstacle(tree_.drop(feed.table->writer->table()));
     return done ? tables_.reload(*feed.table) : done;
 }
@@ -366,7 +363,7 @@ database_result<void> schema_follower::note_removal(table_feed& feed,
         const auto is_parent = [&](const auto& each) { return each.integer() == parent.id; };
         if (!parent.bound.empty() &&
             std::ranges::any_of(removal["dropped_parents"].items(), is_parent))
-            dropped_parents_.push_back(tree_.name_of(parent));
+            dropped_parents_.push_back(parent.target(options_));
     }
     return {};
 }
@@ -425,7 +422,7 @@ refusal schema_follower::place(table_feed& feed, bool is_at_cut) {
         feed.has_parts = false;
         for (auto* each : tables_.all_feeds()) {
             const auto is_parent = [&](const auto& above) {
-                return tree_.name_of(above) == each->table->name;
+                return above.target(options_) == each->table->name;
             };
             if (each == &feed ||
                 (!is_partition(outline) && std::ranges::any_of(*outline.parents, is_parent)))
@@ -510,18 +507,18 @@ database_result<void> schema_follower::settle_tables(const std::vector<table_fee
 database_result<void> schema_follower::drop_parents() {
     for (const auto& parent : std::exchange(dropped_parents_, {})) {
         if (!options_.mirrors() || std::ranges::count(dropped_parents_, parent) > 0) continue;
-        const auto family = tree_.family_of(parent.quoted());
-        if (!family) return std::unexpected(family.error());
-        // A partition of it may still wait for its removal.
-        if (family->size() > 1 && !obstacle_.empty()) dropped_parents_.push_back(parent);
         const bool is_written = std::ranges::any_of(tables_.all_feeds(), [&](const auto* each) {
             return each->table->name == parent && is_followed(*each) &&
                    each->noted->note.removed.empty();
         });
-        if (family->size() != 1 || is_written || is_name_of_parent(parent)) continue;
         const auto table = read_target_table(database_.session(), parent);
         if (!table) return std::unexpected(table.error());
         if (!*table || !(*table)->is_partitioned) continue;
+        const auto has_leaves = tree_.has_leaves(**table);
+        if (!has_leaves) return std::unexpected(has_leaves.error());
+        // A partition of it may still wait for its removal.
+        if (*has_leaves && !obstacle_.empty()) dropped_parents_.push_back(parent);
+        if (*has_leaves || is_written || is_name_of_parent(parent)) continue;
         const auto refused = tree_.drop(**table);
         if (!refused) return std::unexpected(refused.error());
         if (!refused->empty()) dropped_parents_.push_back(parent);
@@ -534,8 +531,9 @@ bool schema_follower::is_name_of_parent(const target_name& name) const {
     return std::ranges::any_of(tables_.all_feeds(), [&](const table_feed* each) {
         if (!is_followed(*each) || !each->noted->note.removed.empty() || !each->outline->parents)
             return false;
-        return std::ranges::any_of(*each->outline->parents,
-                                   [&](const auto& above) { return tree_.name_of(above) == name; });
+        return std::ranges::any_of(*each->outline->parents, [&](const auto& above) {
+            return above.target(options_) == name;
+        });
     });
 }
 
@@ -595,7 +593,7 @@ database_result<void> schema_follower::check_children(const std::vector<table_fe
         if (!is_followed(*each) || !each->outline->parents) continue;
         names.insert(each->table->name.quoted());
         for (const auto& parent : *each->outline->parents)
-            names.insert(tree_.name_of(parent).quoted());
+            names.insert(parent.target(options_).quoted());
     }
     auto found = tree_.find_foreign_rows(names);
     if (!found) return std::unexpected(found.error());

@@ -106,10 +106,6 @@ refusal rename_table(target_database& database, const std::array<target_name, 2>
     return try_change(database, base::join(statements, "; "), host);
 }
 
-target_name table_tree::name_of(const outline_parent& parent) const {
-    return parent.target(options_);
-}
-
 database_result<std::vector<table_tree::link>> table_tree::links_of(const target_name& table) {
     const auto found = database_.session().query_prepared(
         "SELECT nspname, p.relname, pg_get_expr(c.relpartbound, c.oid) AS bound FROM pg_inherits "
@@ -135,6 +131,15 @@ database_result<std::vector<target_name>> table_tree::family_of(const std::strin
     for (const auto& row : *found)
         out.push_back({row.string("nspname"), row.string("relname")});
     return out;
+}
+
+database_result<bool> table_tree::has_leaves(const target_table& table) {
+    const auto found = database_.session().query(
+        "SELECT FROM pg_partition_tree($1::oid) JOIN pg_class c ON c.oid = relid WHERE relkind <> "
+        "'p' LIMIT 1",
+        {std::to_string(table.id)});
+    if (!found) return std::unexpected(found.error());
+    return !found->empty();
 }
 
 refusal table_tree::find_foreign_rows(const std::set<std::string>& quoted_names) {
@@ -208,7 +213,7 @@ refusal table_tree::rename_parents(const outline_change& change) {
     for (const auto& before : *change.before.parents) {
         const auto now = std::ranges::find(*change.now.parents, before.id, &outline_parent::id);
         if (now == change.now.parents->end() || now->partitioning.empty()) continue;
-        const std::array names = {name_of(before), name_of(*now)};
+        const std::array names = {before.target(options_), now->target(options_)};
         if (names[0] == names[1]) continue;
         const auto former = read_target_table(database_.session(), names[0]);
         const auto taken = former ? read_target_table(database_.session(), names[1]) : former;
@@ -238,9 +243,9 @@ refusal table_tree::leave_former(const target_name& table, const outline_change&
             (before.bound.empty() || now == parents.begin() + std::ptrdiff_t(level));
         const auto links = links_of(child);
         if (!links) return std::unexpected(links.error());
-        const auto parent = name_of(now != parents.end() ? *now : before);
+        const auto parent = (now != parents.end() ? *now : before).target(options_);
         for (const auto& each : *links) {
-            if (each.parent != parent && each.parent != name_of(before)) continue;
+            if (each.parent != parent && each.parent != before.target(options_)) continue;
             const bool is_right = is_in_place && each.parent == parent &&
                                   (now->bound == before.bound || now->bound == each.bound);
             if (is_right) continue;
@@ -260,7 +265,7 @@ refusal table_tree::leave_former(const target_name& table, const outline_change&
 // The source may have replaced a parent by one with another partition key.
 refusal table_tree::drop_replaced(const outline_parent& parent) {
     if (parent.partitioning.empty() || !options_.follows_columns()) return "";
-    const auto name = name_of(parent);
+    const auto name = parent.target(options_);
     const auto found = database_.session().query(
         "SELECT pg_get_partkeydef(oid) AS key, EXISTS (SELECT FROM pg_inherits WHERE inhparent = "
         "c.oid) AS has_children FROM pg_class c WHERE oid = to_regclass($1) AND relkind = 'p'",
@@ -278,7 +283,7 @@ refusal table_tree::drop_replaced(const outline_parent& parent) {
 // Without NOT NULL, which only some partitions may have; see parent_parts.
 refusal table_tree::create_parent(const target_table& child, const outline_parent& parent,
                                   const table_outline& outline) {
-    const auto name = name_of(parent);
+    const auto name = parent.target(options_);
     if (auto why = options_.refusal_of(name); !why.empty()) return why;
     const auto declare = [](const target_column& each) { return each.declaration(); };
     const bool has_generated = std::ranges::any_of(child.columns, &target_column::is_generated);
@@ -320,7 +325,7 @@ database_result<void> table_tree::place_below(const target_name& child,
                                               const outline_parent& parent,
                                               const table_outline& outline, bool fits_columns,
                                               placement& into) {
-    const auto name = name_of(parent);
+    const auto name = parent.target(options_);
     const auto links = links_of(child);
     if (!links) return std::unexpected(links.error());
     // The user may have put a partition elsewhere.
@@ -378,7 +383,7 @@ database_result<table_tree::placement> table_tree::place(const target_name& tabl
         if (auto done = place_below(child, parent, outline, fits_columns, out); !done)
             return std::unexpected(done.error());
         if (!out.obstacle.empty() || !out.missing_parent.empty()) break;
-        if (!parent.bound.empty()) child = name_of(parent);
+        if (!parent.bound.empty()) child = parent.target(options_);
     }
     return out;
 }

@@ -25,8 +25,6 @@ class table_tree {
     table_tree(target_database& database, const sink_options& options, sdk::host host)
         : database_(database), options_(options), host_(host) {}
 
-    target_name name_of(const outline_parent& parent) const;
-
     // Renames the parents that have other names, and detaches what has other parents or bounds.
     refusal leave_former(const target_name& table, const outline_change& change);
 
@@ -48,6 +46,8 @@ class table_tree {
                                                            std::size_t count_max);
     // The names of the table, which is quoted, and of all below it.
     database_result<std::vector<target_name>> family_of(const std::string& table);
+    // Whether a partition below it can hold rows.
+    database_result<bool> has_leaves(const target_table& table);
     // Reports a table with rows that is directly below one of these, although no sink writes it.
     refusal find_foreign_rows(const std::set<std::string>& quoted_names);
 
