@@ -99,16 +99,19 @@ bool keeps_rows(const component& reader) {
 // A back-fill would duplicate the rows of a sink that appends, or of a view over a stream.
 bool is_copy_without_definitions(const component& source, const component& reader,
                                  const component& keeper) {
-    if (keeper.kind != component_kind::sink) return false;
-    const auto inserts = keeper.settings.text("insert.mode");
-    const auto keys = keeper.settings.text("primary.key.mode");
-    if (inserts == "insert" || keys == "none" || keys == "kafka") return false;
     const auto has_step = [&](auto matches) {
         return std::ranges::any_of(source.smt, matches) || std::ranges::any_of(reader.smt, matches);
     };
+    const bool may_be_stream =
+        has_step(may_unwrap) || std::ranges::any_of(reader.routes, &data::stream_route::is_log);
+    if (keeper.is_stateful)
+        return &keeper != &reader && !may_be_stream &&
+               std::ranges::none_of(keeper.routes, &data::stream_route::is_log);
+    const auto inserts = keeper.settings.text("insert.mode");
+    const auto keys = keeper.settings.text("primary.key.mode");
+    if (inserts == "insert" || keys == "none" || keys == "kafka") return false;
     // Only events and the rows of tables have a key by default.
-    if (has_step(may_unwrap) || std::ranges::any_of(reader.routes, &data::stream_route::is_log))
-        return !inserts.empty() || !keys.empty();
+    if (may_be_stream) return !inserts.empty() || !keys.empty();
     return &keeper != &reader || has_step(extends_keys);
 }
 

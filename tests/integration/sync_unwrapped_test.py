@@ -95,11 +95,22 @@ def a_sink_that_appends_causes_no_back_fill(sync):
 
 
 @full_scenario
-def an_excluded_column_is_a_problem_without_definitions(sync):
+def a_view_gets_no_definitions(sync):
+    small = {"sql": "SELECT * FROM shop.public.items WHERE id < 9", "to": "small"}
+    view = {"sql": "SELECT id, max(a) AS a, max(b) AS b FROM small GROUP BY id", "to": "view"}
+    sync.source(ITEMS)
+    more = component("transform", "small", small, None) + component("transform", "view", view, None)
+    sync.start({"from": ["view"], "table": "items"}, more=more).equal("items")
+    sync.apply("items", SWAP)
+
+
+@full_scenario
+def a_name_is_used_again(sync):
     sync.source(ITEMS)
     sync.start(UPSERT | UNWRAP).equal("items")
-    sync.reload(sync.components(UPSERT | UNWRAP, {"columns.exclude": ["public.items.a"]}))
-    problem(sync, "copy", "keeps its clear values")
+    sync.apply("items", "alter table items drop a; insert into items values (2)")
+    sync.crash_weir()
+    sync.apply("items", "alter table items add a text; insert into items values (3)")
 
 
 @full_scenario

@@ -46,6 +46,8 @@ struct table_layout {
     std::vector<oid> parents = {};
     partition_links links = {};  // the last ones that the stream has surely passed
     std::string redefined = {};  // for the next row; see data::redefined_header
+    // The latest names that columns have lost. A copy without definitions still has such columns.
+    std::vector<std::string> former_names = {};
 
     bool operator==(const table_layout&) const = default;
 };

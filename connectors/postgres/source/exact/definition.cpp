@@ -271,6 +271,17 @@ base::json::value parts_json(const std::vector<table_part>& parts) {
     return out;
 }
 
+void note_former_names(table_layout& layout, const table_definition& now) {
+    constexpr std::size_t names_max = 100;
+    auto& names = layout.former_names;
+    for (const auto& each : layout.columns)
+        names.push_back(each.name);
+    std::erase_if(names, [&](const std::string& name) {
+        return std::ranges::count(now.columns, name, &defined_column::name) > 0;
+    });
+    if (names.size() > names_max) names.erase(names.begin(), names.end() - names_max);
+}
+
 }  // namespace
 
 table_definition make_definition(const definition_input& input) {
@@ -369,6 +380,7 @@ std::string removal_json(const table_removal& removal) {
 void adopt_layout(table_layout& layout, const table_definition& now) {
     if (layout.id != now.id) layout.last_number = 0;
     layout.last_number = std::max(layout.last_number, now.last_number);
+    note_former_names(layout, now);
     layout.id = now.id;
     layout.key = now.key;
     layout.columns.clear();
@@ -409,7 +421,9 @@ std::vector<std::string> redefined_columns(const table_layout& before,
     for (const auto& each : now.columns) {
         const auto former = number_of_column(before.columns, each.name);
         if (each.number == 0 || former == each.number) continue;
-        if (former != 0 || each.missing || has_number(before.columns, each.number))
+        const bool is_reused =
+            former != 0 || std::ranges::count(before.former_names, each.name) > 0;
+        if (is_reused || each.missing || has_number(before.columns, each.number))
             out.push_back(each.name);
     }
     return out;

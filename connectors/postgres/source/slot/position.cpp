@@ -308,6 +308,8 @@ std::optional<table_layout> layout_from(const json::value& from) {
                         .owed = static_cast<owed_repair>(parts[3]),
                         .schema = std::string(from["schema"].string())};
     out.redefined = from["redefined"].string();
+    for (const auto& each : from["former_names"].items())
+        out.former_names.emplace_back(each.string());
     for (const auto& each : from["links"].items())
         out.links.push_back(static_cast<std::uint32_t>(each.integer().value_or(0)));
     for (const auto& each : from["parents"].items())
@@ -399,6 +401,8 @@ std::string offset_of(const table_layout& layout) {
     if (!layout.schema.empty()) out.set("schema", layout.schema);
     if (!layout.parents.empty()) out.set("parents", json::value::array_of(layout.parents));
     if (!layout.redefined.empty()) out.set("redefined", layout.redefined);
+    if (!layout.former_names.empty())
+        out.set("former_names", json::value::array_of(layout.former_names));
     if (!layout.links.empty()) out.set("links", json::value::array_of(layout.links));
     return stored_text(out);
 }
