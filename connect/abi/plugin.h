@@ -297,6 +297,12 @@ typedef struct weir_host {
     /* For a source: 1 if a copy gets the rows of `topic`, as the source names it, through
        a transform that drops definition events. May be null, or beyond `size`. */
     uint8_t (*loses_definitions)(void* context, weir_text topic);
+    /* For a sink: the fields that its steps mask or exclude in the records of `topic`, one per
+       line. Valid until the next call. May be null, or beyond `size`. */
+    weir_text (*hidden_fields)(void* context, weir_text topic);
+    /* For a sink whose records have lost a field: 1 if a step or a source may have excluded it.
+       May be null, or beyond `size`. */
+    uint8_t (*may_exclude)(void* context, weir_text field);
 } weir_host;
 
 /* Reports a problem found by check(). `option` is empty if the problem concerns the whole

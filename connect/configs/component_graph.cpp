@@ -6,6 +6,7 @@
 
 #include "base/text/ascii.hpp"
 #include "base/text/lists.hpp"
+#include "connect/pipeline/hidden_fields.hpp"
 #include "connect/pipeline/reader_masks.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
 #include "connect/pipeline/view_check.hpp"
@@ -324,6 +325,11 @@ bool component_graph::feeds_a_table(const std::string& transform) const {
 pipeline::topic_shape component_graph::shape_of(const std::string& topic) const {
     const std::lock_guard lock(mutex_);
     return pipeline::shape_of(all(), topic);
+}
+
+bool component_graph::may_exclude(const pipeline::component& sink, std::string_view field) const {
+    const std::lock_guard lock(mutex_);
+    return pipeline::may_exclude(all(), sink, field);
 }
 
 std::string component_graph::check_reader_masks(const pipeline::component& writer,

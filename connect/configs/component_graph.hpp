@@ -51,6 +51,7 @@ class component_graph {
     // These call their namesakes in `pipeline`, and take linear time.
     bool feeds_a_table(const std::string& transform) const;
     pipeline::topic_shape shape_of(const std::string& topic) const;
+    bool may_exclude(const pipeline::component& sink, std::string_view field) const;
     std::string check_reader_masks(const pipeline::component& writer,
                                    const pipeline::former_output& former) const;
     // A line for each consumer group, slot or file that a connector created by REST shares with

@@ -5,5 +5,6 @@ weir_library(weir_pipeline
   secrecy.cpp test_reader.cpp transform_reader.cpp view_check.cpp registry_reader.cpp
   topic_creation.cpp connector_defaults.cpp converter_keys.cpp stale_readers.cpp key_steps.cpp
   sink_steps.cpp step_facts.cpp mask_history.cpp mask_reach.cpp reader_masks.cpp
+  hidden_fields.cpp
   LINK weir_base weir_config weir_data weir_plugin weir_kafka weir_http_access weir_regex
        weir_converters weir_http_client)

@@ -11,6 +11,7 @@
 #include "base/text/ascii.hpp"
 #include "base/text/lists.hpp"
 #include "connect/kafka/client.hpp"
+#include "connect/pipeline/sink_steps.hpp"
 #include "connect/pipeline/step_facts.hpp"
 #include "connect/pipeline/view_check.hpp"
 
@@ -47,6 +48,22 @@ std::string checksum_of(const std::string& text) {
     return std::to_string(base::crc32c(base::as_bytes(text)));
 }
 
+// The columns that a step masks or excludes, under each name that they may have in the table.
+std::set<std::string> hidden_columns(const data::transform_step& step,
+                                     const std::vector<data::transform_step>& steps) {
+    std::set<std::string> out;
+    // Reading an outbox again would repeat its events.
+    const auto is_outbox = [](const auto& each) { return each.type.ends_with("EventRouter"); };
+    if (step.type.ends_with("$Key") || std::ranges::any_of(steps, is_outbox)) return out;
+    const auto renamed = renamed_fields({.smt = steps});
+    for (auto field : hidden_fields(step)) {
+        out.emplace(field);
+        if (const auto found = renamed.find(field); found != renamed.end()) field = found->second;
+        out.emplace(column_in_event(field));
+    }
+    return out;
+}
+
 }  // namespace
 
 std::string describe_key_steps(const std::vector<data::transform_step>& steps, bool fills_nulls) {
@@ -75,6 +92,8 @@ std::string describe_key_steps(const std::vector<data::transform_step>& steps, b
         } else if (changes_values(step) || (is_filter(step) && !drops_tombstones)) {
             entry.set("omits", checksum_of(step_text(step, !tests_topic(step))));
         }
+        if (const auto hidden = hidden_columns(step, steps); !hidden.empty())
+            entry.set("hides", base::json::value::array_of(hidden));
         if (entry.members().empty() && (out.empty() || !is_router(step))) continue;
         if (is_router(step)) entry.set("routes", true);
         if (tests_topic(step)) {

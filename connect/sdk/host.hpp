@@ -68,6 +68,18 @@ class host {
         return from_->loses_definitions != nullptr &&
                from_->loses_definitions(from_->context, text(topic)) != 0;
     }
+    // For a sink: the fields that its steps hide in the topic's records, one per line.
+    std::string_view hidden_fields(std::string_view topic) const {
+        if (from_ == nullptr || from_->size <= offsetof(weir_host, hidden_fields)) return {};
+        if (from_->hidden_fields == nullptr) return {};
+        return view(from_->hidden_fields(from_->context, text(topic)));
+    }
+    // For a sink whose records have lost the field: whether it may have been excluded.
+    bool may_exclude(std::string_view field) const {
+        if (from_ == nullptr || from_->size <= offsetof(weir_host, may_exclude)) return false;
+        return from_->may_exclude != nullptr &&
+               from_->may_exclude(from_->context, text(field)) != 0;
+    }
 
   private:
     void log(uint32_t level, std::string_view line) const {

@@ -6,9 +6,10 @@
 #include <cstring>
 
 #include "base/log.hpp"
+#include "base/text/lists.hpp"
 #include "base/time/clock.hpp"
 #include "connect/data/value.hpp"
-#include "connect/pipeline/stale_readers.hpp"
+#include "connect/pipeline/hidden_fields.hpp"
 #include "connect/worker/task_memory.hpp"
 
 namespace weir::connect::worker {
@@ -84,7 +85,9 @@ plugin_host::plugin_host(const task_setup& setup)
              .is_loading = &plugin_host::is_loading,
              .input_topic = &plugin_host::input_topic,
              .batch_bytes_max = &plugin_host::batch_bytes_max,
-             .loses_definitions = &plugin_host::loses_definitions};
+             .loses_definitions = &plugin_host::loses_definitions,
+             .hidden_fields = &plugin_host::hidden_fields,
+             .may_exclude = &plugin_host::may_exclude};
 }
 
 void plugin_host::log(void* context, std::uint32_t level, weir_text line) {
@@ -136,6 +139,20 @@ std::uint8_t plugin_host::loses_definitions(void* context, weir_text topic) {
         return self->options_->users_of(source.name, each).loses_definitions;
     };
     return std::ranges::any_of(topics, loses) ? 1 : 0;
+}
+
+weir_text plugin_host::hidden_fields(void* context, weir_text topic) {
+    auto* self = static_cast<plugin_host*>(context);
+    if (!self->component_) return {};
+    self->hidden_fields_ =
+        base::join(pipeline::fields_hidden_by(*self->component_, data::view(topic)), "\n");
+    return data::text_of(self->hidden_fields_);
+}
+
+std::uint8_t plugin_host::may_exclude(void* context, weir_text field) {
+    const auto* self = static_cast<const plugin_host*>(context);
+    if (!self->component_ || !self->options_ || !self->options_->may_exclude) return 0;
+    return self->options_->may_exclude(*self->component_, data::view(field)) ? 1 : 0;
 }
 
 std::uint64_t plugin_host::batch_bytes_max(void* context) {

@@ -69,6 +69,8 @@ struct worker_options {
     std::function<pipeline::topic_users(const std::string& source, const std::string& topic)>
         users_of;
     std::function<pipeline::topic_shape(const std::string& topic)> shape_of;
+    // See pipeline::may_exclude(). Does not wait; may be empty.
+    std::function<bool(const pipeline::component& sink, std::string_view field)> may_exclude;
     // See pipeline::mask_history::admit(). May write a file; may be empty.
     std::function<std::string(const pipeline::component& now)> admit_masks;
     // See pipeline::check_reader_masks(). Does not wait; may be empty.

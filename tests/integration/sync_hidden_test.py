@@ -1,0 +1,112 @@
+"""Goal: a column that becomes hidden leaves no clear values in a copy without a problem, also
+behind steps and views. Method: short scenarios (sync_pair.py) that edit a running pipeline."""
+from postgres_capture import component
+from sync_edits import PLAIN, problem, reset
+from sync_pair import EVOLVING, full_scenario, main
+
+UPSERT = EVOLVING | {"table": "items", "insert.mode": "upsert", "primary.key.mode": "record_key"}
+EXCLUDED = {"columns.exclude": ["public.items.a"]}
+RENAME = {"type": "ReplaceField$Value", "renames": "a:z"}
+MASK = {"type": "MaskField$Value", "fields": "a", "replacement": "*"}
+DROP = {"type": "ReplaceField$Value", "exclude": "a"}
+VIEW = component("transform", "view", {"to": "view", "sql": """
+    SELECT i.* FROM shop.public.items i JOIN shop.public.kinds k ON k.id = i.id"""}, None)
+OF_VIEW = {"from": ["view"], "table": "items"}
+
+
+def unwrap(*steps):
+    return {"smt": [{"type": "ExtractNewRecordState"}, *steps]}
+
+
+def start(sync, sink, source=None, more=""):
+    sync.source("""create table items(id int primary key, a text, b text);
+        create table kinds(id int primary key);
+        insert into items values (1, 'clear', 'b'); insert into kinds values (1), (2)""")
+    sync.start({"from": ["shop.public.items"]} | sink, source, more)
+    sync.expect("select id from items", 1)
+
+
+def edit(sync, sink, source=None, more=""):
+    sync.reload(sync.components({"from": ["shop.public.items"]} | sink, source) + more)
+
+
+def keeps_values(sync, column):
+    problem(sync, "copy", f"column {column} .* keeps its clear values")
+
+
+def has_no_problem(sync):
+    sync.until(lambda: not sync.weir.trace("copy"), "the sink has no problem")
+
+
+def exclusion_is_a_problem(sync, sink, column, source=None, more=""):
+    start(sync, sink, source, more)
+    edit(sync, sink, (source or {}) | EXCLUDED, more)
+    keeps_values(sync, column)
+    sync.target(f"alter table items drop {column}")
+    has_no_problem(sync)
+
+
+@full_scenario
+def excluded_before_an_unwrap(sync):
+    exclusion_is_a_problem(sync, UPSERT | unwrap(), "a")
+
+
+@full_scenario
+def excluded_before_a_rename(sync):
+    exclusion_is_a_problem(sync, UPSERT | unwrap(RENAME), "z")
+
+
+@full_scenario
+def excluded_before_a_view(sync):
+    exclusion_is_a_problem(sync, OF_VIEW, "a", more=VIEW)
+
+
+@full_scenario
+def excluded_before_a_view_of_debezium_events(sync):
+    exclusion_is_a_problem(sync, OF_VIEW, "a", PLAIN, VIEW)
+
+
+@full_scenario
+def a_dropped_column_is_not_taken_for_an_excluded_one(sync):
+    start(sync, UPSERT | unwrap(RENAME), EXCLUDED)
+    sync.source("alter table items drop b; insert into items values (2)")
+    sync.expect("select definition->'absent_columns'->>0, definition->>'hidden_columns' "
+                "from weir.notes", ("b", None))
+
+
+@full_scenario
+def a_step_of_the_source_excludes_it(sync):
+    start(sync, UPSERT, PLAIN | unwrap())
+    edit(sync, UPSERT, PLAIN | unwrap(DROP))
+    keeps_values(sync, "a")
+
+
+@full_scenario
+def a_step_of_the_source_masks_it(sync):
+    start(sync, UPSERT, PLAIN | unwrap())
+    edit(sync, UPSERT, PLAIN | unwrap(MASK))
+    sync.expect("select a from items", "*")
+    assert not sync.weir.trace("shop")
+
+
+@full_scenario
+def a_step_of_the_sink_masks_it(sync):
+    start(sync, UPSERT | unwrap())
+    edit(sync, UPSERT | unwrap(MASK, RENAME | {"renames": "b:c"}))
+    keeps_values(sync, "a")
+    edit(sync, UPSERT | unwrap())
+    has_no_problem(sync)
+    edit(sync, UPSERT | unwrap(MASK))
+    sync.crash_weir()
+    keeps_values(sync, "a")
+    reset(sync, "copy")
+    sync.expect("select a from items", "*")
+    has_no_problem(sync)
+    sync.crash_weir()
+    sync.source("insert into items values (2, 'clear')")
+    sync.expect("select a from items", "*", "*")
+    sync.expect("select definition->>'hidden_columns' from weir.notes", None)
+
+
+if __name__ == "__main__":
+    main()
