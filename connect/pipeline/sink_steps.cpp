@@ -8,12 +8,21 @@
 
 #include "base/crc32c.hpp"
 #include "base/text/ascii.hpp"
+#include "base/text/java_regex.hpp"
 #include "base/text/lists.hpp"
 #include "connect/pipeline/step_facts.hpp"
 #include "connect/pipeline/view_check.hpp"
 
 namespace weir::connect::pipeline {
 namespace {
+
+// False if the topic is empty, which stands for an unknown one.
+bool excludes_topic(const data::transform_step& step, std::string_view topic) {
+    if (topic.empty() || !tests_topic(step)) return false;
+    const auto pattern =
+        base::java_regex::of_pattern(kafka::value_of(step.predicate_options, "pattern"));
+    return pattern && pattern->matches(topic) == step.negate;
+}
 
 // The items of a field list that may apply to this input.
 std::vector<std::string> fields_in(const component& sink, const char* option,

@@ -77,21 +77,6 @@ bool tests_topic(const data::transform_step& step) {
     return step.predicate.ends_with("TopicNameMatches");
 }
 
-bool excludes_topic(const data::transform_step& step, std::string_view topic) {
-    if (topic.empty() || !tests_topic(step)) return false;
-    const auto pattern =
-        base::java_regex::of_pattern(kafka::value_of(step.predicate_options, "pattern"));
-    return pattern && pattern->matches(topic) == step.negate;
-}
-
-std::string_view column_in_event(std::string_view field) {
-    for (const std::string_view side : {"after", "before"}) {
-        if (field.starts_with(side) && field.size() > side.size() + 1)
-            return field.substr(side.size() + 1);
-    }
-    return field;
-}
-
 std::optional<std::string> routed_name(std::span<const data::transform_step> steps,
                                        std::string topic) {
     for (const auto& step : steps) {

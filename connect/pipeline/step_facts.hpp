@@ -23,14 +23,10 @@ bool is_filter(const data::transform_step& step);
 bool needs_tombstones(const data::transform_step& step);
 // Whether its predicate is TopicNameMatches.
 bool tests_topic(const data::transform_step& step);
-// Whether that predicate rejects the topic. False for an empty topic, which stands for any.
-bool excludes_topic(const data::transform_step& step, std::string_view topic);
 // The fields that it masks or excludes.
 std::vector<std::string_view> hidden_fields(const data::transform_step& step);
 // The fields in `include` of ReplaceField.
 std::vector<std::string_view> kept_fields(const data::transform_step& step);
-// The column of a flattened change event, such as "email" for "after.email"; otherwise the field.
-std::string_view column_in_event(std::string_view field);
 
 // The topic after these steps; nothing if a router's result does not follow from the topic alone.
 std::optional<std::string> routed_name(std::span<const data::transform_step> steps,

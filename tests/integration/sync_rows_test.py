@@ -8,6 +8,22 @@ from postgres_capture import source
 from sync_pair import full_scenario, main, scenario
 
 
+@full_scenario
+def the_placeholder_of_plain_rows_is_an_option(sync):
+    debeziums = "__debezium_unavailable_value"
+    upsert = {"primary.key.mode": "record_value", "primary.key.fields": ["id"],
+              "insert.mode": "upsert"}
+    sync.target("create table events(id int primary key, t text, n int)")
+    sync.start_sink(upsert)
+    sync.produce({"id": 1, "t": "a"}, {"id": 1, "t": debeziums, "n": 0})
+    sync.expect("select t, n from events", ("a", 0))
+    for n, (option, text, stored) in enumerate((("?", "?", "a"), ("", debeziums, debeziums)), 1):
+        sync.reload(sync.sink("copy", upsert | {"from": ["events"],
+                                                "unavailable.value.placeholder": option}))
+        sync.produce({"id": 1, "t": text, "n": n})
+        sync.expect("select t, n from events", (stored, n))
+
+
 @scenario
 def members_fill_columns(sync):
     sync.target("""create table events(id serial, n numeric, level text default 'info', j jsonb,

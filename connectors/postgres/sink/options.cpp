@@ -92,6 +92,9 @@ constexpr sdk::option sink_option_rows[] = {
      .initial = "false",
      .text = "For records without types: assume Debezium's default encoding of the target "
              "column's type."},
+    {.name = "unavailable.value.placeholder",
+     .text = "Placeholder for unchanged TOAST values, unless a record's types header names one. "
+             "Default: Debezium's. If empty, only change events have one."},
     {.name = "state_schema", .initial = "weir", .text = "Schema of the sink's own tables."},
 };
 
@@ -261,6 +264,8 @@ sink_options read_sink_options(const sdk::settings& given) {
         topic_naming{choice_of(given.text("topic_names"), "flat|normalized|qualified")};
     out.folds_names = given.has("quote.identifiers") && !given.boolean("quote.identifiers");
     out.keeps_marked_rows = given.has("keep_marked_rows") && given.boolean("keep_marked_rows");
+    if (given.has("unavailable.value.placeholder"))
+        out.placeholder = given.text("unavailable.value.placeholder");
     out.connection.limits = sdk::confinement::of(given);
     out.connection.application_name = "weir sink " + out.name;  // `weir verify` looks for it
     // A wait for a lock becomes a visible problem.

@@ -175,7 +175,8 @@ database_result<void> postgres_sink::settle(std::span<weir_result> results) {
             report.rejected.emplace_back(
                 record,
                 "the event omits an unchanged TOAST value, and the target lacks the row; "
-                "skip it with dlq, and read the row again with weir snapshot");
+                "skip it with dlq, and read the row again with weir snapshot. If the placeholder "
+                "is data, set unavailable.value.placeholder = \"\"");
     }
     for (const auto& [record, reason] : report.rejected) {
         if (record == record_router::earlier_record) return obstacle(reason);

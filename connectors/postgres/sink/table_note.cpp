@@ -1,9 +1,7 @@
 #include "connectors/postgres/sink/table_note.hpp"
 
 #include <algorithm>
-#include <utility>
 
-#include "base/text/lists.hpp"
 #include "connectors/postgres/sink/outline.hpp"
 
 namespace weir::connectors::postgres {
@@ -27,11 +25,7 @@ void read_schema_notes(const base::json::value& from, table_note& into) {
     for (const auto& each : from["absent_columns"].items())
         into.absent_columns.emplace(each.string());
     for (const auto& [name, each] : from["hidden_columns"].members())
-        into.hidden_columns[name] = {each["source"].is_true(), each["values"].is_true(),
-                                     each["step"].is_true()};
-    if (!from["hidden_fields"].is_null()) into.hidden_fields.emplace();
-    for (const auto& each : from["hidden_fields"].items())
-        into.hidden_fields->emplace(each.string());
+        into.hidden_columns[name] = {each["source"].is_true(), each["values"].is_true()};
     for (const auto& [name, each] : from["former_names"].members())
         into.former_names[name] = each.string();
     for (const auto& [name, each] : from["column_types"].members())
@@ -62,11 +56,8 @@ void write_schema_notes(const table_note& note, base::json::value& into) {
         into.set("absent_columns", value::array_of(note.absent_columns));
     if (!note.removed.empty()) into.set("removed", note.removed);
     set_map("hidden_columns", note.hidden_columns, [](const hidden_column& each) {
-        return value::object({{"source", each.is_of_source},
-                              {"values", each.has_values},
-                              {"step", each.is_of_step}});
+        return value::object({{"source", each.is_of_source}, {"values", each.has_values}});
     });
-    if (note.hidden_fields) into.set("hidden_fields", value::array_of(*note.hidden_fields));
     set_map("parts", note.parts, [](const known_part& each) {
         return value::object({{"oid", each.id}, {"checksum", each.checksum}});
     });
@@ -81,13 +72,11 @@ std::string clear_values_problem(const stored_table& feed, const table_note& not
                                  const sink_options& options) {
     const auto& table = feed.target;
     for (const auto& [name, each] : note.hidden_columns) {
-        if (!each.has_values) continue;
-        const auto text = std::string("column ").append(name) + " of table " + table.text() +
-                          " is now hidden, but keeps its clear values; ";
-        if (each.is_of_step) return text + "run `weir reset " + options.name + "`";
-        if (!each.is_of_source && options.writes(feed.topic, name)) continue;
-        return text + "run: ALTER TABLE " + table.quoted() + " DROP COLUMN " +
-               connection::identifier(name) + "; or, as in a partition, set them to null";
+        if (!each.has_values || (!each.is_of_source && options.writes(feed.topic, name))) continue;
+        return std::string("column ").append(name) + " of table " + table.text() +
+               " is now hidden, but keeps its clear values; run: ALTER TABLE " + table.quoted() +
+               " DROP COLUMN " + connection::identifier(name) +
+               "; or, as in a partition, set them to null";
     }
     return {};
 }
@@ -186,25 +175,6 @@ bool is_copy(const stored_table& feed, const table_note& note, const sink_option
     if (!feed.source.table.empty() || (note.is_unwrapped && options.replaces_rows())) return true;
     const auto outline = read_outline(parsed_json(feed.definition));
     return outline && outline->is_view && !outline->key.empty();
-}
-
-bool follow_sink_options(const stored_table& feed, table_note& note, const sink_options& options,
-                         std::string_view hidden) {
-    std::set<std::string> fields;
-    for (const auto each : base::split(hidden, '\n')) {
-        if (!each.empty()) fields.insert(options.stored_name(std::string(each)));
-    }
-    std::erase_if(note.hidden_columns, [&](const auto& each) {
-        const auto& [name, column] = each;
-        if (column.is_of_source) return false;
-        return column.is_of_step ? !fields.contains(name) : options.writes(feed.topic, name);
-    });
-    const auto before = std::exchange(note.hidden_fields, fields);
-    for (const auto& each : fields) {
-        if (before && !before->contains(each) && note.is_written && note.has_rows)
-            note.hidden_columns[each].is_of_step = true;
-    }
-    return before != fields;
 }
 
 std::string skipped_data(const stored_table& feed, const table_note& note,

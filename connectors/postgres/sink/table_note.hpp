@@ -11,7 +11,6 @@ namespace weir::connectors::postgres {
 struct hidden_column {
     bool is_of_source = false;  // otherwise a field list of the sink leaves it out
     bool has_values = false;    // a scan has found one
-    bool is_of_step = false;    // a step of the sink masks or excludes it
 };
 
 // What the source's definition has said about one of its constraints or indexes.
@@ -59,8 +58,6 @@ struct table_note {
     bool awaits_load = false;        // the table has rows, but the feed has written none
     bool was_filled = false;         // the former rows are older than the sink's first load
     std::map<std::string, hidden_column> hidden_columns = {};  // that the sink wrote before
-    // The fields that the sink's steps hid when it last ran; nothing if that is not known.
-    std::optional<std::set<std::string>> hidden_fields = {};
     // The columns that records without definitions no longer have: dropped, renamed or excluded.
     std::set<std::string> absent_columns = {};
     std::map<std::string, std::string> former_names = {};  // of columns, with their present ones
@@ -84,12 +81,6 @@ struct table_note {
 // Whether the table should have exactly the rows of a captured table or of a view. Users may empty
 // other tables.
 bool is_copy(const stored_table& feed, const table_note& note, const sink_options& options);
-
-// Notes the columns that the sink's steps have begun to hide, and forgets those that it writes
-// again. `hidden` has the fields that the steps hide now, one per line. Returns whether they have
-// changed.
-bool follow_sink_options(const stored_table& feed, table_note& note, const sink_options& options,
-                         std::string_view hidden);
 
 // Why the table differs from its topic although `options` skip less than before, with the remedy.
 // Empty if it does not.

@@ -81,8 +81,9 @@ database_result<void> table_notes::load() {
         const bool has_left = topics->dropped.contains(each.topic);
         auto note = table_note::from_json(each.definition);
         const auto name = key_of(each);
-        if (follow_sink_options(each, note, options_, host_.hidden_fields(each.topic)))
-            changed_.insert(name);
+        std::erase_if(note.hidden_columns, [&](const auto& column) {
+            return !column.second.is_of_source && options_.writes(each.topic, column.first);
+        });
         if (!note.flaw.empty()) flawed_.insert(name);
         if (has_left && !std::exchange(note.was_left, true)) changed_.insert(name);
         // Behind a router, and for unwrapped rows, find() runs only at a topic's first record, so
@@ -144,8 +145,6 @@ database_result<noted_table*> table_notes::find(const stored_table& feed) {
     const bool had_rows = std::exchange(table.note.has_rows, *filled);
     if (lacks_note || table.stored.target != feed.target) table.note.is_owned = !*filled;
     table.note.is_reset = false;
-    if (lacks_note)
-        follow_sink_options(feed, table.note, options_, host_.hidden_fields(feed.topic));
     table.stored = {.topic = feed.topic, .source = feed.source, .target = feed.target};
     changed_.insert(name);
     if (database_.has_notes()) {
@@ -499,10 +498,8 @@ bool table_notes::note_columns(noted_table& table, const outline_change& change)
     auto& note = table.note;
     const auto hidden = note.hidden_columns.size();
     for (const auto& each : change.before.columns) {
-        if (change.now.find(each.name) != nullptr || !note.absent_columns.insert(each.name).second)
-            continue;
-        note_change(table);
-        if (host_.may_exclude(each.name)) hide_column(table, each.name, true);
+        if (change.now.find(each.name) == nullptr && note.absent_columns.insert(each.name).second)
+            note_change(table);
     }
     for (const auto& each : change.now.columns) {
         if (note.absent_columns.erase(each.name) == 0) continue;
@@ -597,7 +594,6 @@ void table_notes::start_anew(noted_table& table) {
     note.has_skipped_truncate = note.was_filled = false;
     note.former_before_xid = 0;
     outdate_left_tables(table);
-    std::erase_if(note.hidden_columns, [](const auto& each) { return each.second.is_of_step; });
     std::erase_if(note.skipped_columns,
                   [&](const auto& each) { return options_.writes(table.stored.topic, each); });
     note_change(table);

@@ -422,8 +422,6 @@ class settings_reader {
         to.avro_keys = from_.boolean(sdk::avro_keys_setting);
         out_.key_converter = from_.text(sdk::key_converter_setting);
         out_.key_steps = from_.text(sdk::key_steps_setting);
-        // An earlier release has stored the checksums of its rules without the steps.
-        if (!from_.began_earlier()) to.columns.steps = hiding_steps(out_.key_steps);
         out_.has_numeric_keys = from_.has(sdk::key_decimals_setting);
         to.avro_values = from_.boolean(sdk::avro_values_setting);
         if (to.avro_values && to.toast == toast_policy::omit)

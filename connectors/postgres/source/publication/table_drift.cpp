@@ -194,8 +194,6 @@ std::uint32_t rules_checksum(const column_rules& rules) {
         sum = with_name(sum, each.text());
     for (const auto& each : rules.changes)
         sum = with_change(with_name(sum, each.pattern.text()), each.change);
-    for (const auto& each : rules.steps)
-        sum = with_name(sum, each.identity);
     return short_checksum(sum);
 }
 
@@ -207,10 +205,6 @@ void note_event_options(const event_options& options, table_facts& table) {
         const auto& field = table.of.columns[place];
         const auto* change = options.columns.change_of(table.of, field);
         const bool is_captured = options.columns.captures(table.of, field);
-        for (const auto& each : options.columns.steps) {
-            if (is_captured && each.column == adjusted_name(field.name, options.field_names))
-                table.rules = short_checksum(with_name(table.rules, each.identity));
-        }
         if (is_captured && change == nullptr) continue;
         auto sum = with_name(is_captured ? 1 : 0, std::to_string(field.number));
         if (change != nullptr) sum = with_change(sum, *change);

@@ -1,9 +1,7 @@
 #include "connectors/postgres/source/rules/column_rules.hpp"
 
 #include <algorithm>
-
 #include <array>
-#include "base/json/value.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -21,17 +19,6 @@ bool any_applies(const std::vector<name_pattern>& patterns, const relation& tabl
 }
 
 }  // namespace
-
-std::vector<column_rules::step> hiding_steps(const std::string& key_steps) {
-    std::vector<column_rules::step> out;
-    const auto steps = base::json::value::parse(key_steps).value_or(base::json::value());
-    for (const auto& step : steps.items()) {
-        const auto identity = std::string(step["omits"].string()).append(step["topics"].string());
-        for (const auto& each : step["hides"].items())
-            out.push_back({.column = std::string(each.string()), .identity = identity});
-    }
-    return out;
-}
 
 bool matches_column(const name_pattern& pattern, const column_name& name) {
     const std::array<std::string_view, 3> parts = {name.schema, name.table, name.column};

@@ -29,15 +29,9 @@ struct column_rules {
         name_pattern pattern;
         column_change change;
     };
-    // A step of `smt` that hides the columns of this name in all tables. The worker applies it.
-    struct step {
-        std::string column;
-        std::string identity;
-    };
     std::vector<name_pattern> included;  // empty: all
     std::vector<name_pattern> excluded;
     std::vector<rule> changes;
-    std::vector<step> steps = {};
 
     // A rule applies to a column if it matches the column's name or one of its aliases.
     bool captures(const relation& table, const column& field) const;
@@ -47,9 +41,6 @@ struct column_rules {
     // The patterns that exclude, mask, hash or truncate.
     std::vector<name_pattern> hiding() const;
 };
-
-// From the value of sdk::key_steps_setting.
-std::vector<column_rules::step> hiding_steps(const std::string& key_steps);
 
 bool matches_column(const name_pattern& pattern, const column_name& name);
 
