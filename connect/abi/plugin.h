@@ -267,6 +267,12 @@ typedef struct weir_metric {
     double value;
 } weir_metric;
 
+typedef enum weir_field_hiding {
+    WEIR_FIELD_CLEAR = 0,
+    WEIR_FIELD_MASKED = 1,
+    WEIR_FIELD_EXCLUDED = 2
+} weir_field_hiding;
+
 /* Lives as long as the task; its functions may be called from any thread. */
 typedef struct weir_host {
     uint32_t size;
@@ -297,12 +303,12 @@ typedef struct weir_host {
     /* For a source: 1 if a copy gets the rows of `topic`, as the source names it, through
        a transform that drops definition events. May be null, or beyond `size`. */
     uint8_t (*loses_definitions)(void* context, weir_text topic);
-    /* For a sink: the fields that its steps mask or exclude in the records of `topic`, one per
-       line. Valid until the next call. May be null, or beyond `size`. */
-    weir_text (*hidden_fields)(void* context, weir_text topic);
-    /* For a sink whose records have lost a field: 1 if a step or a source may have excluded it.
-       May be null, or beyond `size`. */
-    uint8_t (*may_exclude)(void* context, weir_text field);
+    /* For a sink: what its own steps do to a field that it has written, as a weir_field_hiding.
+       `topic` is its input, or empty for any. May be null, or beyond `size`. */
+    uint8_t (*hiding_of)(void* context, weir_text topic, weir_text field);
+    /* For a sink whose records have lost that field: 1 if an earlier component may have excluded
+       it. May be null, or beyond `size`. */
+    uint8_t (*may_exclude)(void* context, weir_text topic, weir_text field);
 } weir_host;
 
 /* Reports a problem found by check(). `option` is empty if the problem concerns the whole

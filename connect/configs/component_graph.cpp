@@ -327,7 +327,8 @@ pipeline::topic_shape component_graph::shape_of(const std::string& topic) const 
     return pipeline::shape_of(all(), topic);
 }
 
-bool component_graph::may_exclude(const pipeline::component& sink, std::string_view field) const {
+bool component_graph::may_exclude(const pipeline::component& sink,
+                                  const pipeline::input_field& field) const {
     const std::lock_guard lock(mutex_);
     return pipeline::may_exclude(all(), sink, field);
 }

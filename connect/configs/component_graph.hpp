@@ -48,10 +48,11 @@ class component_graph {
     };
     // Takes linear time.
     pipeline::topic_users users_of(source_topic wanted) const;
+    // Takes linear time for each transform that leads to the sink.
+    bool may_exclude(const pipeline::component& sink, const pipeline::input_field& field) const;
     // These call their namesakes in `pipeline`, and take linear time.
     bool feeds_a_table(const std::string& transform) const;
     pipeline::topic_shape shape_of(const std::string& topic) const;
-    bool may_exclude(const pipeline::component& sink, std::string_view field) const;
     std::string check_reader_masks(const pipeline::component& writer,
                                    const pipeline::former_output& former) const;
     // A line for each consumer group, slot or file that a connector created by REST shares with

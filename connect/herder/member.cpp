@@ -66,7 +66,7 @@ member::member(driver_options given, const identity& self)
         return components.graph()->users_of({.source = source, .topic = topic});
     };
     worker.shape_of = [this](const auto& topic) { return components.graph()->shape_of(topic); };
-    worker.may_exclude = [this](const auto& sink, std::string_view field) {
+    worker.may_exclude = [this](const auto& sink, const auto& field) {
         return components.graph()->may_exclude(sink, field);
     };
     worker.admit_masks = [this](const auto& now) { return admit_masks(now); };

@@ -4,101 +4,171 @@
 #include <set>
 
 #include "base/text/ascii.hpp"
+#include "base/text/glob.hpp"
 #include "connect/pipeline/sink_steps.hpp"
 #include "connect/pipeline/step_facts.hpp"
+#include "connect/pipeline/view_check.hpp"
 
 namespace weir::connect::pipeline {
 namespace {
 
-using name_set = std::set<std::string>;
-
-// The sink, and all components whose records may reach it.
-component_list path_to(const component_list& all, const component& sink) {
-    component_list out = {&sink};
-    for (std::size_t index = 0; index < out.size(); ++index) {
-        for (const auto* each : all) {
-            const auto is_written = [&](const auto& input) { return may_write(*each, input); };
-            if (std::ranges::any_of(out[index]->from, is_written) &&
-                std::ranges::count(out, each) == 0)
-                out.push_back(each);
-        }
-    }
-    return out;
-}
+using name_set = std::set<std::string, std::less<>>;
 
 bool flattens(const data::transform_step& step) {
     return step.type.ends_with("Flatten$Value");
 }
 
-// The names that the field may have had on the path, in lower case.
-name_set former_names(const component_list& path, std::string_view field) {
-    name_set out = {base::lower(field)};
-    for (const auto* each : path) {
-        for (const auto& [now, before] : renamed_fields(*each)) {
-            if (out.contains(base::lower(now))) out.insert(base::lower(before));
+bool opens_event(const data::transform_step& step) {
+    return may_unwrap(step) || flattens(step) || step.type.ends_with("ExtractField$Value");
+}
+
+// Adds the names that these fields have before the component's steps.
+name_set with_input_names(const component& of, name_set names) {
+    for (const auto& [output, input] : renamed_fields(of)) {
+        if (names.contains(output)) names.insert(input);
+    }
+    if (std::ranges::none_of(of.smt, flattens)) return names;
+    for (const auto& name : name_set(names)) {
+        for (const std::string_view side : {"after", "before"}) {
+            if (name.starts_with(side) && name.size() > side.size() + 1)
+                names.insert(name.substr(side.size() + 1));
         }
-        if (std::ranges::none_of(each->smt, flattens)) continue;
-        for (const auto& name : name_set(out))
-            out.insert(base::lower(column_in_event(name)));
+    }
+    return names;
+}
+
+bool has_any(const name_set& names, const std::vector<std::string_view>& fields) {
+    return std::ranges::any_of(fields, [&](auto each) { return names.contains(each); });
+}
+
+// `outputs` are the names that the field has had after the component's steps.
+weir_field_hiding hiding_by_steps(const component& of, const std::string& topic,
+                                  const name_set& outputs) {
+    const auto names = with_input_names(of, outputs);
+    // A field that is renamed and hidden at once is no longer written under its former name.
+    auto all_names = names;
+    for (const auto& [output, input] : renamed_fields(of)) {
+        if (outputs.contains(input)) all_names.insert(output);
+    }
+    auto out = WEIR_FIELD_CLEAR;
+    for (std::size_t index = 0; index < of.smt.size(); ++index) {
+        const auto& step = of.smt[index];
+        if (step.type.ends_with("$Key") || (!topic.empty() && skips_input(of, index, topic)))
+            continue;
+        const auto kept = kept_fields(step);
+        const bool sees_row = std::ranges::none_of(std::span(of.smt).subspan(index), opens_event);
+        if (sees_row && !kept.empty() && !has_any(all_names, kept)) return WEIR_FIELD_EXCLUDED;
+        if (!has_any(all_names, hidden_fields(step))) continue;
+        if (!step.type.contains("MaskField") || !has_any(names, hidden_fields(step)))
+            return WEIR_FIELD_EXCLUDED;
+        out = WEIR_FIELD_MASKED;
     }
     return out;
 }
 
-bool step_excludes(const data::transform_step& step, const name_set& names) {
-    if (!step.type.ends_with("ReplaceField$Value") && !step.type.ends_with("ReplaceField"))
-        return false;
-    const auto is_named = [&](std::string_view each) { return names.contains(base::lower(each)); };
-    const auto kept = kept_fields(step);
-    return std::ranges::any_of(hidden_fields(step), is_named) ||
-           (!kept.empty() && std::ranges::none_of(kept, is_named));
+// The last two names of a column rule, in lower case. Each is empty if it is a pattern.
+struct rule_names {
+    std::string table;
+    std::string column;
+};
+
+rule_names names_in(std::string rule) {
+    if (rule.find_first_of("|,") != std::string::npos) return {};
+    const auto take_last = [&] {
+        const auto dot = rule.rfind('.');
+        auto name = base::lower(rule.substr(dot + 1));
+        rule.resize(dot == std::string::npos ? 0 : dot);
+        if (rule.ends_with('\\')) rule.pop_back();
+        return name.find_first_of("*?+[](){}\\$\"") == std::string::npos ? name : "";
+    };
+    auto column = take_last();
+    // In a regular expression, the dot may have been a wildcard within the column's name.
+    return {.table = column.empty() ? "" : take_last(), .column = column};
 }
 
-// A pattern may match any column, unless it ends with a plain name.
-bool rule_excludes(const component& source, const name_set& names) {
-    const auto may_match = [&](const std::string& pattern) {
-        const auto column = base::lower(pattern.substr(pattern.rfind('.') + 1));
-        return names.contains(column) || column.empty() ||
-               pattern.find_first_of("|,") != pattern.npos ||
-               column.find_first_of("*?+[](){}\\$\"") != column.npos;
+bool rule_excludes(const component& source, const std::string& topic, const name_set& names) {
+    const auto names_column = [&](const rule_names& rule) {
+        return std::ranges::any_of(names,
+                                   [&](auto& each) { return base::lower(each) == rule.column; });
+    };
+    const bool names_table = !has_wildcard(topic) && keeps_tables_apart(source) &&
+                             std::ranges::none_of(source.smt, is_router);
+    const auto may_be_of_table = [&](const rule_names& rule) {
+        return !names_table || base::lower(topic).contains(rule.table);
+    };
+    const auto may_match = [&](const std::string& text) {
+        const auto rule = names_in(text);
+        return may_be_of_table(rule) && (rule.column.empty() || names_column(rule));
+    };
+    const auto matches = [&](const std::string& text) {
+        const auto rule = names_in(text);
+        return may_be_of_table(rule) && names_column(rule);
+    };
+    const auto leaves_out = [&](std::span<const std::string> included) {
+        return !included.empty() && std::ranges::none_of(included, matches);
     };
     return std::ranges::any_of(list_of(source, "columns.exclude"), may_match) ||
            std::ranges::any_of(list_of(source, "column.exclude.list"), may_match) ||
-           !list_of(source, "columns.include").empty() ||
-           !list_of(source, "column.include.list").empty();
+           leaves_out(list_of(source, "columns.include")) ||
+           leaves_out(list_of(source, "column.include.list"));
 }
 
 // Whether it may drop the record with the header, or rename the column that the header names.
-bool defeats_header(const component* each) {
-    return each->kind == component_kind::transform || !renamed_fields(*each).empty() ||
-           std::ranges::any_of(each->smt, flattens) || std::ranges::any_of(each->smt, is_filter);
+bool defeats_header(const component& of) {
+    const auto drops_rows = [](const data::transform_step& step) {
+        return is_filter(step) && !step.predicate.ends_with("RecordIsTombstone");
+    };
+    return of.kind == component_kind::transform || !renamed_fields(of).empty() ||
+           std::ranges::any_of(of.smt, flattens) || std::ranges::any_of(of.smt, drops_rows);
 }
+
+// Searches the writers of a topic, and theirs in turn.
+struct exclusion_search {
+    const component_list& all;
+    std::set<const component*> seen = {};
+
+    bool find(const std::string& topic, const name_set& names, bool lacks_header) {
+        return std::ranges::any_of(all, [&](const component* each) {
+            return may_write(*each, topic) && find_in(*each, topic, names, lacks_header);
+        });
+    }
+
+    bool find_in(const component& writer, const std::string& topic, const name_set& names,
+                 bool lacks_header) {
+        const bool is_source = writer.kind == component_kind::source;
+        // SQL that lists its columns loses one only by an edit.
+        if (!is_source && (!selects_all(writer) || !seen.insert(&writer).second)) return false;
+        const bool knows_topic =
+            !has_wildcard(topic) && std::ranges::none_of(writer.smt, is_router);
+        if (hiding_by_steps(writer, knows_topic ? topic : "", names) == WEIR_FIELD_EXCLUDED)
+            return true;
+        const auto inputs = with_input_names(writer, names);
+        lacks_header |= defeats_header(writer);
+        if (is_source) return lacks_header && rule_excludes(writer, topic, inputs);
+        return std::ranges::any_of(
+            writer.from, [&](const auto& each) { return find(each, inputs, lacks_header); });
+    }
+};
 
 }  // namespace
 
-std::vector<std::string> fields_hidden_by(const component& sink, std::string_view topic) {
-    // A predicate has seen the topic before the routers.
-    if (std::ranges::any_of(sink.smt, is_router)) topic = {};
-    name_set out;
-    for (const auto& step : sink.smt) {
-        if (step.type.ends_with("$Key") || excludes_topic(step, topic)) continue;
-        for (const auto each : hidden_fields(step))
-            out.emplace(each);
-    }
-    for (const auto& [now, before] : renamed_fields(sink)) {
-        if (out.contains(before)) out.insert(now);
-    }
-    return {out.begin(), out.end()};
+weir_field_hiding hiding_of(const component& sink, const input_field& field) {
+    return hiding_by_steps(sink, field.topic, {field.name});
 }
 
-bool may_exclude(const component_list& all, const component& sink, std::string_view field) {
-    const auto path = path_to(all, sink);
-    const auto names = former_names(path, field);
-    const bool lacks_header = std::ranges::any_of(path, defeats_header);
-    return std::ranges::any_of(path, [&](const component* each) {
-        const auto excludes = [&](const auto& step) { return step_excludes(step, names); };
-        return std::ranges::any_of(each->smt, excludes) ||
-               (lacks_header && rule_excludes(*each, names));
-    });
+bool may_exclude(const component_list& all, const component& sink, const input_field& field) {
+    exclusion_search search{all};
+    const auto names = with_input_names(sink, {field.name});
+    return std::ranges::any_of(
+        field.topic.empty() ? sink.from : std::vector{field.topic},
+        [&](const auto& each) { return search.find(each, names, defeats_header(sink)); });
+}
+
+std::vector<std::string> hidden_columns(const component& source, const data::transform_step& step) {
+    if (step.type.ends_with("$Key")) return {};
+    const auto fields = hidden_fields(step);
+    const auto names = with_input_names(source, {fields.begin(), fields.end()});
+    return {names.begin(), names.end()};
 }
 
 }  // namespace weir::connect::pipeline

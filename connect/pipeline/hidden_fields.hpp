@@ -2,16 +2,19 @@
 // A sink that keeps rows asks this to find the clear values that it wrote earlier. Pure.
 #pragma once
 
+#include "connect/abi/plugin.h"
 #include "connect/pipeline/stale_readers.hpp"
 
 namespace weir::connect::pipeline {
 
-// The fields that the sink's own steps mask or exclude. Both `topic` and the names are those after
-// all steps.
-std::vector<std::string> fields_hidden_by(const component& sink, std::string_view topic);
+// What the sink's own steps do to it.
+weir_field_hiding hiding_of(const component& sink, const input_field& field);
 
-// Whether the sink's records may lack the field because a step or a source leaves it out. A column
-// rule does not count if the source's header data::excluded_header reaches the sink unchanged.
-bool may_exclude(const component_list& all, const component& sink, std::string_view field);
+// Whether the sink's records may lack it because an earlier component leaves it out. A column rule
+// does not count if the source's header data::excluded_header reaches the sink unchanged.
+bool may_exclude(const component_list& all, const component& sink, const input_field& field);
+
+// The columns of a source's tables that this step of its `smt` may mask or exclude.
+std::vector<std::string> hidden_columns(const component& source, const data::transform_step& step);
 
 }  // namespace weir::connect::pipeline

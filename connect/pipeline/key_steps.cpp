@@ -11,7 +11,7 @@
 #include "base/text/ascii.hpp"
 #include "base/text/lists.hpp"
 #include "connect/kafka/client.hpp"
-#include "connect/pipeline/sink_steps.hpp"
+#include "connect/pipeline/hidden_fields.hpp"
 #include "connect/pipeline/step_facts.hpp"
 #include "connect/pipeline/view_check.hpp"
 
@@ -48,28 +48,14 @@ std::string checksum_of(const std::string& text) {
     return std::to_string(base::crc32c(base::as_bytes(text)));
 }
 
-// The columns that a step masks or excludes, under each name that they may have in the table.
-std::set<std::string> hidden_columns(const data::transform_step& step,
-                                     const std::vector<data::transform_step>& steps) {
-    std::set<std::string> out;
-    // Reading an outbox again would repeat its events.
-    const auto is_outbox = [](const auto& each) { return each.type.ends_with("EventRouter"); };
-    if (step.type.ends_with("$Key") || std::ranges::any_of(steps, is_outbox)) return out;
-    const auto renamed = renamed_fields({.smt = steps});
-    for (auto field : hidden_fields(step)) {
-        out.emplace(field);
-        if (const auto found = renamed.find(field); found != renamed.end()) field = found->second;
-        out.emplace(column_in_event(field));
-    }
-    return out;
-}
-
 }  // namespace
 
 std::string describe_key_steps(const std::vector<data::transform_step>& steps, bool fills_nulls) {
     std::vector<base::json::value> out;
     std::set<std::string_view> copied;  // the fields that a later ValueToKey reads
     const bool unwraps = std::ranges::any_of(steps, may_unwrap);
+    const bool is_outbox = std::ranges::any_of(
+        steps, [](const auto& each) { return each.type.ends_with("EventRouter"); });
     for (const auto& step : steps | std::views::reverse) {
         const auto items = step.type.ends_with("$Value") ? items_naming(step, copied) : "";
         auto entry = base::json::value::object();
@@ -92,7 +78,8 @@ std::string describe_key_steps(const std::vector<data::transform_step>& steps, b
         } else if (changes_values(step) || (is_filter(step) && !drops_tombstones)) {
             entry.set("omits", checksum_of(step_text(step, !tests_topic(step))));
         }
-        if (const auto hidden = hidden_columns(step, steps); !hidden.empty())
+        // Reading an outbox again would repeat its events.
+        if (const auto hidden = hidden_columns({.smt = steps}, step); !hidden.empty() && !is_outbox)
             entry.set("hides", base::json::value::array_of(hidden));
         if (entry.members().empty() && (out.empty() || !is_router(step))) continue;
         if (is_router(step)) entry.set("routes", true);

@@ -37,13 +37,6 @@ std::vector<std::string> fields_in(const component& sink, const char* option,
     return out;
 }
 
-// Whether the step's predicate rejects this input, under the name that earlier steps give it.
-bool skips_input(const component& sink, std::size_t index, const std::string& topic) {
-    const auto& step = sink.smt[index];
-    return tests_topic(step) &&
-           excludes_topic(step, routed_name(std::span(sink.smt).first(index), topic).value_or(""));
-}
-
 // What the sink leaves out of the topic's records: "the field ...", or a step with its options.
 std::set<std::string> omissions_in(const component& sink, const std::string& topic) {
     std::set<std::string> out;
@@ -81,6 +74,12 @@ std::string name_of_copy(const data::transform_step& step, const event_copy& of)
 }
 
 }  // namespace
+
+bool skips_input(const component& of, std::size_t index, const std::string& topic) {
+    const auto& step = of.smt[index];
+    return tests_topic(step) &&
+           excludes_topic(step, routed_name(std::span(of.smt).first(index), topic).value_or(""));
+}
 
 sink_filters filters_of(const component& sink, std::string_view topic) {
     sink_filters out;

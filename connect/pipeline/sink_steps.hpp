@@ -7,6 +7,9 @@
 
 namespace weir::connect::pipeline {
 
+// Whether the step's predicate rejects this input, under the name that earlier steps give it.
+bool skips_input(const component& of, std::size_t index, const std::string& topic);
+
 struct sink_filters {
     // Of the options that leave out changes or values; 0 if there are none. Sinks store it, so it
     // must stay the same in all releases.

@@ -96,25 +96,6 @@ bool keeps_rows(const component& reader) {
     return reader.is_stateful || (reader.kind == component_kind::sink && reader.type == "postgres");
 }
 
-// A back-fill would duplicate the rows of a sink that appends, or of a view over a stream.
-bool is_copy_without_definitions(const component& source, const component& reader,
-                                 const component& keeper) {
-    const auto has_step = [&](auto matches) {
-        return std::ranges::any_of(source.smt, matches) || std::ranges::any_of(reader.smt, matches);
-    };
-    const bool may_be_stream =
-        has_step(may_unwrap) || std::ranges::any_of(reader.routes, &data::stream_route::is_log);
-    if (keeper.is_stateful)
-        return &keeper != &reader && !may_be_stream &&
-               std::ranges::none_of(keeper.routes, &data::stream_route::is_log);
-    const auto inserts = keeper.settings.text("insert.mode");
-    const auto keys = keeper.settings.text("primary.key.mode");
-    if (inserts == "insert" || keys == "none" || keys == "kafka") return false;
-    // Only events and the rows of tables have a key by default.
-    if (may_be_stream) return !inserts.empty() || !keys.empty();
-    return &keeper != &reader || has_step(extends_keys);
-}
-
 // True if no component names this topic as its output, so `AS _topic` may write it.
 bool may_be_computed(const component_list& all, const std::string& input) {
     const auto names_it = [&](const std::string& output) {
@@ -125,22 +106,70 @@ bool may_be_computed(const component_list& all, const std::string& input) {
     });
 }
 
+struct next_reader {
+    const component* reader;
+    const std::string* input;
+};
+
+// The components that read the results of this statement.
+std::vector<next_reader> readers_of(const component_list& all, const data::stream_route& route) {
+    std::vector<next_reader> out;
+    for (const auto* next : all) {
+        for (const auto& each : next->from) {
+            if (route.to.empty() ? may_be_computed(all, each) : reads(*next, each, route.to))
+                out.push_back({next, &each});
+        }
+    }
+    return out;
+}
+
 // The first view or copy that the records of this input reach; null if there is none.
 const component* find_keeper(const component_list& all, const component& reader,
                              const std::string& input, std::set<std::string>& seen) {
     if (keeps_rows(reader)) return &reader;
     for (const auto& route : reader.routes) {
         if (route.from != input || !seen.insert(route.to).second) continue;
-        for (const auto* next : all) {
-            for (const auto& each : next->from) {
-                const bool is_read =
-                    route.to.empty() ? may_be_computed(all, each) : reads(*next, each, route.to);
-                if (!is_read) continue;
-                if (const auto* found = find_keeper(all, *next, each, seen)) return found;
-            }
+        for (const auto& [next, each] : readers_of(all, route)) {
+            if (const auto* found = find_keeper(all, *next, *each, seen)) return found;
         }
     }
     return nullptr;
+}
+
+// What has happened to the change events of a table on their way to a reader.
+struct event_path {
+    bool lacks_definitions = false;
+    bool may_be_stream = false;
+
+    event_path after_steps(const component& of) const {
+        const bool unwraps = std::ranges::any_of(of.smt, may_unwrap);
+        return {lacks_definitions || unwraps || std::ranges::any_of(of.smt, extends_keys),
+                may_be_stream || unwraps};
+    }
+};
+
+// A sink that appends does not count, nor a view over a stream: a back-fill would duplicate rows.
+bool reaches_copy_without_definitions(const component_list& all, const next_reader& at,
+                                      event_path path, std::set<std::string>& seen) {
+    const auto& reader = *at.reader;
+    path = path.after_steps(reader);
+    if (reader.kind == component_kind::sink) {
+        const auto inserts = reader.settings.text("insert.mode");
+        const auto keys = reader.settings.text("primary.key.mode");
+        if (inserts == "insert" || keys == "none" || keys == "kafka") return false;
+        // Only events and the rows of tables have a key by default.
+        const bool has_key = !path.may_be_stream || !inserts.empty() || !keys.empty();
+        return keeps_rows(reader) && has_key && path.lacks_definitions;
+    }
+    return std::ranges::any_of(reader.routes, [&](const data::stream_route& route) {
+        if (route.from != *at.input) return false;
+        const event_path next = {true, path.may_be_stream || route.is_log};
+        if (reader.is_stateful) return path.lacks_definitions && !next.may_be_stream;
+        return seen.insert(route.to).second &&
+               std::ranges::any_of(readers_of(all, route), [&](const next_reader& each) {
+                   return reaches_copy_without_definitions(all, each, next, seen);
+               });
+    });
 }
 
 // An abandoned topic of this input that nothing writes; empty if there is none.
@@ -263,6 +292,7 @@ bool may_write(const component& writer, const std::string& topic) {
 topic_users users_of(const component_list& all, const component& source, const std::string& topic) {
     topic_users out;
     std::set<std::string> seen;
+    std::set<std::string> passed;
     for (const auto* each : all) {
         if (each != &source && each->kind == source.kind && each->type == source.type &&
             may_write(*each, topic))
@@ -271,11 +301,12 @@ topic_users users_of(const component_list& all, const component& source, const s
         out.has_stateful_writer |= each->is_stateful && may_write(*each, topic);
         for (const auto& input : each->from) {
             if (!reads(*each, input, topic)) continue;
+            out.loses_definitions |= reaches_copy_without_definitions(
+                all, {each, &input}, event_path().after_steps(source), passed);
             const auto* keeper = find_keeper(all, *each, input, seen);
             if (keeper == nullptr) continue;
             (each->kind == component_kind::transform ? out.view : out.copy) =
                 fmt::format("{}.{}", table_of(keeper->kind), keeper->name);
-            out.loses_definitions |= is_copy_without_definitions(source, *each, *keeper);
         }
     }
     if (const auto* writer = only_writer(all, topic))

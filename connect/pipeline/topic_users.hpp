@@ -28,6 +28,12 @@ struct former_output {
     std::optional<std::vector<std::string>> aliases = {};
 };
 
+// A field of the records that a sink reads.
+struct input_field {
+    std::string topic;  // before the sink's steps; empty: any of its inputs
+    std::string name;   // under which the sink has written it
+};
+
 struct topic_users {
     struct source {
         std::string name;

@@ -68,17 +68,18 @@ class host {
         return from_->loses_definitions != nullptr &&
                from_->loses_definitions(from_->context, text(topic)) != 0;
     }
-    // For a sink: the fields that its steps hide in the topic's records, one per line.
-    std::string_view hidden_fields(std::string_view topic) const {
-        if (from_ == nullptr || from_->size <= offsetof(weir_host, hidden_fields)) return {};
-        if (from_->hidden_fields == nullptr) return {};
-        return view(from_->hidden_fields(from_->context, text(topic)));
+    // For a sink: what its steps do to a field that it has written. An empty topic is any input.
+    weir_field_hiding hiding_of(std::string_view topic, std::string_view field) const {
+        const bool has_field = from_ != nullptr && from_->size > offsetof(weir_host, hiding_of);
+        if (!has_field || from_->hiding_of == nullptr) return WEIR_FIELD_CLEAR;
+        return static_cast<weir_field_hiding>(
+            from_->hiding_of(from_->context, text(topic), text(field)));
     }
-    // For a sink whose records have lost the field: whether it may have been excluded.
-    bool may_exclude(std::string_view field) const {
+    // For a sink whose records have lost the field: whether it may have been excluded on their way.
+    bool may_exclude(std::string_view topic, std::string_view field) const {
         if (from_ == nullptr || from_->size <= offsetof(weir_host, may_exclude)) return false;
         return from_->may_exclude != nullptr &&
-               from_->may_exclude(from_->context, text(field)) != 0;
+               from_->may_exclude(from_->context, text(topic), text(field)) != 0;
     }
 
   private:

@@ -6,7 +6,6 @@
 #include <cstring>
 
 #include "base/log.hpp"
-#include "base/text/lists.hpp"
 #include "base/time/clock.hpp"
 #include "connect/data/value.hpp"
 #include "connect/pipeline/hidden_fields.hpp"
@@ -86,7 +85,7 @@ plugin_host::plugin_host(const task_setup& setup)
              .input_topic = &plugin_host::input_topic,
              .batch_bytes_max = &plugin_host::batch_bytes_max,
              .loses_definitions = &plugin_host::loses_definitions,
-             .hidden_fields = &plugin_host::hidden_fields,
+             .hiding_of = &plugin_host::hiding_of,
              .may_exclude = &plugin_host::may_exclude};
 }
 
@@ -141,18 +140,19 @@ std::uint8_t plugin_host::loses_definitions(void* context, weir_text topic) {
     return std::ranges::any_of(topics, loses) ? 1 : 0;
 }
 
-weir_text plugin_host::hidden_fields(void* context, weir_text topic) {
-    auto* self = static_cast<plugin_host*>(context);
-    if (!self->component_) return {};
-    self->hidden_fields_ =
-        base::join(pipeline::fields_hidden_by(*self->component_, data::view(topic)), "\n");
-    return data::text_of(self->hidden_fields_);
+std::uint8_t plugin_host::hiding_of(void* context, weir_text topic, weir_text field) {
+    const auto* self = static_cast<const plugin_host*>(context);
+    if (!self->component_) return WEIR_FIELD_CLEAR;
+    return pipeline::hiding_of(*self->component_,
+                               {std::string(data::view(topic)), std::string(data::view(field))});
 }
 
-std::uint8_t plugin_host::may_exclude(void* context, weir_text field) {
+std::uint8_t plugin_host::may_exclude(void* context, weir_text topic, weir_text field) {
     const auto* self = static_cast<const plugin_host*>(context);
     if (!self->component_ || !self->options_ || !self->options_->may_exclude) return 0;
-    return self->options_->may_exclude(*self->component_, data::view(field)) ? 1 : 0;
+    const pipeline::input_field lost = {std::string(data::view(topic)),
+                                        std::string(data::view(field))};
+    return self->options_->may_exclude(*self->component_, lost) ? 1 : 0;
 }
 
 std::uint64_t plugin_host::batch_bytes_max(void* context) {

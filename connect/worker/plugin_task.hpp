@@ -51,11 +51,10 @@ class plugin_host {
     static weir_text input_topic(void* context, std::uint64_t index);
     static std::uint64_t batch_bytes_max(void* context);
     static std::uint8_t loses_definitions(void* context, weir_text topic);
-    static weir_text hidden_fields(void* context, weir_text topic);
-    static std::uint8_t may_exclude(void* context, weir_text field);
+    static std::uint8_t hiding_of(void* context, weir_text topic, weir_text field);
+    static std::uint8_t may_exclude(void* context, weir_text topic, weir_text field);
 
     record_facts facts_;
-    std::string hidden_fields_;  // the last answer
     std::string who_;
     std::shared_ptr<task_metrics> metrics_;
     std::shared_ptr<run_control> control_;

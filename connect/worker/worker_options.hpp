@@ -70,7 +70,8 @@ struct worker_options {
         users_of;
     std::function<pipeline::topic_shape(const std::string& topic)> shape_of;
     // See pipeline::may_exclude(). Does not wait; may be empty.
-    std::function<bool(const pipeline::component& sink, std::string_view field)> may_exclude;
+    std::function<bool(const pipeline::component& sink, const pipeline::input_field& field)>
+        may_exclude;
     // See pipeline::mask_history::admit(). May write a file; may be empty.
     std::function<std::string(const pipeline::component& now)> admit_masks;
     // See pipeline::check_reader_masks(). Does not wait; may be empty.

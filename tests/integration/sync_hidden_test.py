@@ -82,6 +82,50 @@ def a_step_of_the_source_excludes_it(sync):
 
 
 @full_scenario
+def excluded_while_weir_is_stopped(sync):
+    start(sync, UPSERT | unwrap())
+    sync.weir.stop()
+    sync.start(UPSERT | unwrap(), EXCLUDED)
+    keeps_values(sync, "a")
+
+
+@full_scenario
+def a_step_of_the_sink_includes_less(sync):
+    start(sync, UPSERT | unwrap())
+    edit(sync, UPSERT | unwrap({"type": "ReplaceField$Value", "include": "id,b"}))
+    problem(sync, "copy", 'keeps its clear values.*DROP COLUMN "?a')
+
+
+@full_scenario
+def a_step_of_the_sink_renames_and_masks_it(sync):
+    start(sync, UPSERT | unwrap())
+    edit(sync, UPSERT | unwrap(RENAME, MASK | {"fields": "z"}))
+    keeps_values(sync, "a")
+
+
+@full_scenario
+def a_mask_of_another_topic_changes_nothing(sync):
+    other = MASK | {"predicate": {"type": "TopicNameMatches", "pattern": ".*kinds"}}
+    router = {"type": "RegexRouter", "regex": ".*[.](.*)", "replacement": "$1"}
+    start(sync, UPSERT | {"smt": [router]}, unwrap())
+    edit(sync, UPSERT | {"smt": [other, router]}, unwrap(other))
+    sync.apply("items", "insert into items values (2, 'clear')")
+    sync.expect("select definition->>'hidden_columns' from weir.notes", None)
+    assert "rows again" not in sync.weir.log()
+
+
+@full_scenario
+def a_table_without_a_key_needs_a_reset(sync):
+    sync.source("""create table items(a text); alter table items replica identity full;
+        insert into items values ('clear')""")
+    sync.start(None, PLAIN).equal("items")
+    sync.reload(sync.components(None, PLAIN | {"column.mask.with.1.chars": "public.items.a"}))
+    problem(sync, "shop", "no key.*weir reset shop")
+    reset(sync, "shop")
+    sync.expect("select a from items", "*")
+
+
+@full_scenario
 def a_step_of_the_source_masks_it(sync):
     start(sync, UPSERT, PLAIN | unwrap())
     edit(sync, UPSERT, PLAIN | unwrap(MASK))
@@ -92,7 +136,7 @@ def a_step_of_the_source_masks_it(sync):
 @full_scenario
 def a_step_of_the_sink_masks_it(sync):
     start(sync, UPSERT | unwrap())
-    edit(sync, UPSERT | unwrap(MASK, RENAME | {"renames": "b:c"}))
+    edit(sync, UPSERT | unwrap(MASK))
     keeps_values(sync, "a")
     edit(sync, UPSERT | unwrap())
     has_no_problem(sync)

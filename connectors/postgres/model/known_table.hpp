@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -71,6 +72,7 @@ struct known_tables {
     std::uint32_t rules = 0;  // checksum of the source's column rules; 0: not known
     // How the source names its topics, and then how it did before (topic_naming.hpp).
     std::vector<std::string> namings = {};
+    std::optional<std::vector<std::string>> hidings = {};  // see key_steps; nothing: not known
 
     bool operator==(const known_tables&) const = default;
     bool has(std::string_view name) const {

@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "base/text/lists.hpp"
+#include "connectors/postgres/sink/table_set.hpp"
+
 namespace weir::connectors::postgres {
 namespace {
 
@@ -26,12 +29,32 @@ void note_renames(const outline_change& change, table_note& note) {
 
 }  // namespace
 
-void note_hidden_columns(table_set& tables, const sink_options& options, table_feed& feed,
-                         const table_outline& now) {
-    auto& notes = tables.notes();
+// A step does not reach the columns of a change event.
+weir_field_hiding hidden_columns::hiding_of(const noted_table& table,
+                                            const std::string& name) const {
+    if (!table.stored.source.table.empty()) return WEIR_FIELD_CLEAR;
+    return host_.hiding_of(notes_.input_of(table.stored), name);
+}
+
+void hidden_columns::follow_options(noted_table& table) {
+    auto& columns = table.note.hidden_columns;
+    for (const auto& name : table.note.clear_columns) {
+        const auto step = hiding_of(table, name);
+        const auto stored = options_.stored_name(name);
+        if (step != WEIR_FIELD_CLEAR || columns.contains(stored)) columns[stored].step = step;
+    }
+    std::erase_if(columns, [&](const auto& each) {
+        const auto& [name, column] = each;
+        return !column.is_of_source && column.step == WEIR_FIELD_CLEAR &&
+               options_.writes(table.stored.topic, name);
+    });
+}
+
+void hidden_columns::note_definition(table_set& tables, table_feed& feed,
+                                     const table_outline& now) {
     auto& note = feed.noted->note;
     for (const auto& each : now.columns) {
-        const auto found = note.hidden_columns.find(options.stored_name(each.name));
+        const auto found = note.hidden_columns.find(options_.stored_name(each.name));
         if (found != note.hidden_columns.end() && found->second.is_of_source)
             note.hidden_columns.erase(found);
     }
@@ -46,10 +69,71 @@ void note_hidden_columns(table_set& tables, const sink_options& options, table_f
             const bool is_masked = later != nullptr && later->is_hidden && !each.is_hidden;
             // A back-fill masks the values of the column itself.
             if (is_masked && copy == &feed)
-                notes.hide_former_names(*copy->noted, later->name);
+                hide_former_names(*copy->noted, later->name);
             else if (is_masked || std::ranges::count(now.omitted, each.number) > 0)
-                notes.hide_column(*copy->noted, each.name, true);
+                hide(*copy->noted, each.name, true);
         }
+    }
+}
+
+bool hidden_columns::note_columns(table_feed& feed, const table_outline& now,
+                                  std::span<const std::string> omitted) {
+    auto& table = *feed.noted;
+    auto& note = table.note;
+    const auto hidden = note.hidden_columns.size();
+    const auto note_clear = [&](const outline_column& column) {
+        if (note.clear_columns.contains(column.name)) return;
+        if (hiding_of(table, column.name) != WEIR_FIELD_CLEAR) return;
+        note.clear_columns.insert(column.name);
+        notes_.note_change(table);
+    };
+    // An earlier release has stored only the outline.
+    if (feed.outline && note.clear_columns.empty())
+        std::ranges::for_each(feed.outline->columns, note_clear);
+    for (const auto& name : note.clear_columns) {
+        if (now.find(name) != nullptr || std::ranges::count(omitted, name) > 0) continue;
+        if (!note.absent_columns.insert(name).second) continue;
+        notes_.note_change(table);
+        if (host_.may_exclude(notes_.input_of(table.stored), name)) hide(table, name, true);
+    }
+    for (const auto& each : now.columns) {
+        note_clear(each);
+        if (note.absent_columns.erase(each.name) == 0) continue;
+        notes_.note_change(table);
+        const auto found = note.hidden_columns.find(options_.stored_name(each.name));
+        if (found == note.hidden_columns.end()) continue;
+        found->second.is_of_source = false;
+        if (found->second.step == WEIR_FIELD_CLEAR) note.hidden_columns.erase(found);
+    }
+    return note.hidden_columns.size() != hidden;
+}
+
+bool hidden_columns::note_excluded(noted_table& table, std::string_view names) {
+    const auto hidden = table.note.hidden_columns.size();
+    for (const auto name : base::split(names, '\n')) {
+        if (table.note.absent_columns.contains(std::string(name)))
+            hide(table, std::string(name), true);
+    }
+    return table.note.hidden_columns.size() != hidden;
+}
+
+void hidden_columns::skip(noted_table& table, const std::string& name) {
+    if (!table.note.skipped_columns.insert(name).second) return;
+    notes_.note_change(table);
+    if (table.note.is_written) hide(table, name, false);
+}
+
+void hidden_columns::hide(noted_table& table, const std::string& name, bool is_of_source) {
+    table.note.hidden_columns[options_.stored_name(name)].is_of_source = is_of_source;
+    notes_.note_change(table);
+    hide_former_names(table, name);
+}
+
+void hidden_columns::hide_former_names(noted_table& table, const std::string& name) {
+    for (const auto& [former, present] : table.note.former_names) {
+        if (present != name) continue;
+        table.note.hidden_columns[options_.stored_name(former)].is_of_source = true;
+        notes_.note_change(table);
     }
 }
 

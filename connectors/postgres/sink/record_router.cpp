@@ -191,7 +191,7 @@ database_result<row_mapping*> record_router::mapping_for(const routed& input) {
     if (!added || !feed.outline || !feed.noted->is_copy) return added;
     for (const auto& each : feed.outline->columns) {
         if (!options_.writes(feed.stored.topic, each.name))
-            tables_.notes().skip_column(*feed.noted, each.name);
+            tables_.hidden().skip(*feed.noted, each.name);
     }
     return added;
 }
@@ -203,7 +203,7 @@ database_result<void> record_router::add_row(const routed& input, const weir_rec
     if (!found) return std::unexpected(found.error());
     const auto excluded = header_text(input.record, data::excluded_header);
     // Without the other mappings, the sink notices when the column returns.
-    if (!excluded.empty() && tables_.notes().note_excluded(*input.feed.noted, excluded))
+    if (!excluded.empty() && tables_.hidden().note_excluded(*input.feed.noted, excluded))
         input.feed.mappings.erase(std::next(input.feed.mappings.begin()),
                                   input.feed.mappings.end());
     if (!value.is_event() && input.record.header_count > 0) {

@@ -4,7 +4,6 @@
 
 #include "connect/data/reload_headers.hpp"
 #include "connectors/postgres/model/origin_header.hpp"
-#include "connectors/postgres/sink/hidden_columns.hpp"
 #include "connectors/postgres/sink/part_sql.hpp"
 
 namespace weir::connectors::postgres {
@@ -108,7 +107,7 @@ database_result<void> schema_follower::define(table_feed& feed, const weir_recor
         if (done && feed.table->writer) done = tables_.reload(*feed.table);
         if (done && is_followed(feed)) done = drop_expressions(feed, *outline);
         if (!done) return done;
-        note_hidden_columns(tables_, options_, feed, *outline);
+        tables_.hidden().note_definition(tables_, feed, *outline);
     }
     check_lost_columns(feed, *outline);
     const auto writer = std::string(source_member(record, "name")) + "/" +

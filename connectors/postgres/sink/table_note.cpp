@@ -11,6 +11,11 @@ base::json::value parsed_json(const std::string& text) {
     return base::json::value::parse(text).value_or(base::json::value());
 }
 
+weir_field_hiding step_in(std::string_view text) {
+    if (text.empty()) return WEIR_FIELD_CLEAR;
+    return text == "masks" ? WEIR_FIELD_MASKED : WEIR_FIELD_EXCLUDED;
+}
+
 void read_schema_notes(const base::json::value& from, table_note& into) {
     const auto number = [](const base::json::value& each) {
         return static_cast<std::uint32_t>(each.integer().value_or(0));
@@ -25,7 +30,10 @@ void read_schema_notes(const base::json::value& from, table_note& into) {
     for (const auto& each : from["absent_columns"].items())
         into.absent_columns.emplace(each.string());
     for (const auto& [name, each] : from["hidden_columns"].members())
-        into.hidden_columns[name] = {each["source"].is_true(), each["values"].is_true()};
+        into.hidden_columns[name] = {each["source"].is_true(), each["values"].is_true(),
+                                     step_in(each["step"].string())};
+    for (const auto& each : from["clear_columns"].items())
+        into.clear_columns.emplace(each.string());
     for (const auto& [name, each] : from["former_names"].members())
         into.former_names[name] = each.string();
     for (const auto& [name, each] : from["column_types"].members())
@@ -56,8 +64,12 @@ void write_schema_notes(const table_note& note, base::json::value& into) {
         into.set("absent_columns", value::array_of(note.absent_columns));
     if (!note.removed.empty()) into.set("removed", note.removed);
     set_map("hidden_columns", note.hidden_columns, [](const hidden_column& each) {
-        return value::object({{"source", each.is_of_source}, {"values", each.has_values}});
+        auto out = value::object({{"source", each.is_of_source}, {"values", each.has_values}});
+        if (each.step != WEIR_FIELD_CLEAR)
+            out.set("step", each.step == WEIR_FIELD_MASKED ? "masks" : "excludes");
+        return out;
     });
+    if (!note.clear_columns.empty()) into.set("clear_columns", value::array_of(note.clear_columns));
     set_map("parts", note.parts, [](const known_part& each) {
         return value::object({{"oid", each.id}, {"checksum", each.checksum}});
     });
@@ -72,11 +84,13 @@ std::string clear_values_problem(const stored_table& feed, const table_note& not
                                  const sink_options& options) {
     const auto& table = feed.target;
     for (const auto& [name, each] : note.hidden_columns) {
-        if (!each.has_values || (!each.is_of_source && options.writes(feed.topic, name))) continue;
-        return std::string("column ").append(name) + " of table " + table.text() +
-               " is now hidden, but keeps its clear values; run: ALTER TABLE " + table.quoted() +
-               " DROP COLUMN " + connection::identifier(name) +
-               "; or, as in a partition, set them to null";
+        const bool is_of_list = !each.is_of_source && each.step == WEIR_FIELD_CLEAR;
+        if (!each.has_values || (is_of_list && options.writes(feed.topic, name))) continue;
+        const auto text = std::string("column ").append(name) + " of table " + table.text() +
+                          " is now hidden, but keeps its clear values; ";
+        if (each.step == WEIR_FIELD_MASKED) return text + "run `weir reset " + options.name + "`";
+        return text + "run: ALTER TABLE " + table.quoted() + " DROP COLUMN " +
+               connection::identifier(name) + "; or, as in a partition, set them to null";
     }
     return {};
 }

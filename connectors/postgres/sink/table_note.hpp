@@ -9,8 +9,9 @@
 namespace weir::connectors::postgres {
 
 struct hidden_column {
-    bool is_of_source = false;  // otherwise a field list of the sink leaves it out
+    bool is_of_source = false;  // otherwise a field list or a step of the sink hides it
     bool has_values = false;    // a scan has found one
+    weir_field_hiding step = WEIR_FIELD_CLEAR;
 };
 
 // What the source's definition has said about one of its constraints or indexes.
@@ -58,6 +59,8 @@ struct table_note {
     bool awaits_load = false;        // the table has rows, but the feed has written none
     bool was_filled = false;         // the former rows are older than the sink's first load
     std::map<std::string, hidden_column> hidden_columns = {};  // that the sink wrote before
+    // Of records without definitions: the columns that the sink has written without a mask.
+    std::set<std::string> clear_columns = {};
     // The columns that records without definitions no longer have: dropped, renamed or excluded.
     std::set<std::string> absent_columns = {};
     std::map<std::string, std::string> former_names = {};  // of columns, with their present ones

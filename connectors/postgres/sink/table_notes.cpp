@@ -31,10 +31,12 @@ bool lists_feed(const std::vector<std::string>& topics, const stored_table& feed
 }
 
 // The usual router takes the prefix off.
+bool is_topic_of(const stored_table& feed, const std::string& topic) {
+    return topic == feed.topic || topic.ends_with("." + feed.topic);
+}
+
 std::ptrdiff_t count_topics_of(const stored_table& feed, const std::set<std::string>& topics) {
-    return std::ranges::count_if(topics, [&](const std::string& each) {
-        return each == feed.topic || each.ends_with("." + feed.topic);
-    });
+    return std::ranges::count_if(topics, [&](const auto& each) { return is_topic_of(feed, each); });
 }
 
 // The load of an empty table looks like a load whose condition matches no row.
@@ -65,7 +67,7 @@ database_result<sink_topics> read_sink_topics(sql_session& on, const sink_option
     return out;
 }
 
-database_result<void> table_notes::load() {
+database_result<void> table_notes::load(const std::function<void(noted_table&)>& on_loaded) {
     if (!database_.has_notes()) {
         host_.warn("the role cannot create or write " + options_.state_schema +
                    ".notes, so a table that is emptied while the sink is stopped goes unnoticed; "
@@ -81,9 +83,6 @@ database_result<void> table_notes::load() {
         const bool has_left = topics->dropped.contains(each.topic);
         auto note = table_note::from_json(each.definition);
         const auto name = key_of(each);
-        std::erase_if(note.hidden_columns, [&](const auto& column) {
-            return !column.second.is_of_source && options_.writes(each.topic, column.first);
-        });
         if (!note.flaw.empty()) flawed_.insert(name);
         if (has_left && !std::exchange(note.was_left, true)) changed_.insert(name);
         // Behind a router, and for unwrapped rows, find() runs only at a topic's first record, so
@@ -98,6 +97,7 @@ database_result<void> table_notes::load() {
                          .has_left = has_left};
     }
     topics_ = *topics;
+    std::ranges::for_each(std::views::values(tables_), on_loaded);
     show();
     return {};
 }
@@ -474,48 +474,14 @@ void table_notes::forget_difference(noted_table& table, const std::string& text)
     note_change(table);
 }
 
-void table_notes::skip_column(noted_table& table, const std::string& name) {
-    if (!table.note.skipped_columns.insert(name).second) return;
-    note_change(table);
-    if (table.note.is_written) hide_column(table, name, false);
-}
-
-void table_notes::hide_column(noted_table& table, const std::string& name, bool is_of_source) {
-    table.note.hidden_columns[options_.stored_name(name)].is_of_source = is_of_source;
-    note_change(table);
-    hide_former_names(table, name);
-}
-
-void table_notes::hide_former_names(noted_table& table, const std::string& name) {
-    for (const auto& [former, present] : table.note.former_names) {
-        if (present != name) continue;
-        table.note.hidden_columns[options_.stored_name(former)].is_of_source = true;
-        note_change(table);
+std::string table_notes::input_of(const stored_table& feed) const {
+    std::set<std::string> found;
+    for (const auto* topics : {&topics_.read, &begun_topics_, &late_topics_}) {
+        if (topics->contains(feed.topic)) return feed.topic;
+        std::ranges::copy_if(*topics, std::inserter(found, found.end()),
+                             [&](const auto& each) { return is_topic_of(feed, each); });
     }
-}
-
-bool table_notes::note_columns(noted_table& table, const outline_change& change) {
-    auto& note = table.note;
-    const auto hidden = note.hidden_columns.size();
-    for (const auto& each : change.before.columns) {
-        if (change.now.find(each.name) == nullptr && note.absent_columns.insert(each.name).second)
-            note_change(table);
-    }
-    for (const auto& each : change.now.columns) {
-        if (note.absent_columns.erase(each.name) == 0) continue;
-        note.hidden_columns.erase(options_.stored_name(each.name));
-        note_change(table);
-    }
-    return note.hidden_columns.size() != hidden;
-}
-
-bool table_notes::note_excluded(noted_table& table, std::string_view names) {
-    const auto hidden = table.note.hidden_columns.size();
-    for (const auto name : base::split(names, '\n')) {
-        if (table.note.absent_columns.contains(std::string(name)))
-            hide_column(table, std::string(name), true);
-    }
-    return table.note.hidden_columns.size() != hidden;
+    return found.size() == 1 ? *found.begin() : "";
 }
 
 void table_notes::note_redefined(noted_table& table, const table_outline& outline,
@@ -540,6 +506,12 @@ void table_notes::note_redefined(noted_table& table, const table_outline& outlin
     }
 }
 
+table_notes::hidden_place table_notes::forget_hidden(table_note& note, hidden_place column) const {
+    std::erase_if(note.clear_columns,
+                  [&](const auto& each) { return options_.stored_name(each) == column->first; });
+    return note.hidden_columns.erase(column);
+}
+
 void table_notes::find_clear_values(noted_table& table) {
     auto& columns = table.note.hidden_columns;
     const auto began_ms = base::steady_ms();
@@ -552,7 +524,7 @@ void table_notes::find_clear_values(noted_table& table) {
         const bool is_gone = rows ? rows->empty() : state == "42703" || state == "42P01";
         if (is_gone || (state != "55P03" && !std::exchange(each->second.has_values, true)))
             note_change(table);
-        each = is_gone ? columns.erase(each) : std::next(each);
+        each = is_gone ? forget_hidden(table.note, each) : std::next(each);
     }
     table.scan_at_ms = began_ms + scan_pause_factor * (base::steady_ms() - began_ms);
 }
@@ -594,6 +566,8 @@ void table_notes::start_anew(noted_table& table) {
     note.has_skipped_truncate = note.was_filled = false;
     note.former_before_xid = 0;
     outdate_left_tables(table);
+    for (auto each = note.hidden_columns.begin(); each != note.hidden_columns.end();)
+        each = each->second.step == WEIR_FIELD_MASKED ? forget_hidden(note, each) : std::next(each);
     std::erase_if(note.skipped_columns,
                   [&](const auto& each) { return options_.writes(table.stored.topic, each); });
     note_change(table);

@@ -3,6 +3,7 @@
 // task's thread.
 #pragma once
 
+#include <functional>
 #include <set>
 #include <utility>
 
@@ -44,7 +45,7 @@ class table_notes {
     table_notes(target_database& database, const sink_options& options, sdk::host host)
         : database_(database), options_(options), host_(host) {}
 
-    database_result<void> load();
+    database_result<void> load(const std::function<void(noted_table&)>& on_loaded);
     // The sink has no offset for the topic, and reads it from `first_offset`.
     void begin_topic(const std::string& topic, std::int64_t first_offset);
     // Adds a note if the feed has none. The result lives as long as this object.
@@ -88,16 +89,8 @@ class table_notes {
     // A load does not end this problem. `text` says what differs, and what to do before a reset.
     void note_difference(noted_table& table, const std::string& text);
     void forget_difference(noted_table& table, const std::string& text);
-    void skip_column(noted_table& table, const std::string& name);
-    // The sink no longer writes a column that may have its values.
-    void hide_column(noted_table& table, const std::string& name, bool is_of_source);
-    // Its values may remain under the names that the column had before.
-    void hide_former_names(noted_table& table, const std::string& name);
-    // Records without definitions have changed their columns.
-    bool note_columns(noted_table& table, const outline_change& change);
-    // The source names the columns that it leaves out, one per line. Both return whether that
-    // changes which columns are hidden.
-    bool note_excluded(noted_table& table, std::string_view names);
+    // The topic from which the sink reads the feed; empty if its routers do not show that.
+    std::string input_of(const stored_table& feed) const;
     // A row without its event has data::redefined_header.
     void note_redefined(noted_table& table, const table_outline& outline, std::string_view names,
                         std::int64_t record_ms);
@@ -116,6 +109,7 @@ class table_notes {
 
   private:
     using key = std::tuple<std::string, std::string, std::string>;
+    using hidden_place = std::map<std::string, hidden_column>::iterator;
 
     database_result<void> move_to(noted_table& table, const target_name& target, bool is_filled);
     bool has_new_topic(const noted_table& table) const;
@@ -131,6 +125,7 @@ class table_notes {
     void find_former_rows(noted_table& table);
     void forget_former_rows(noted_table& table);
     void set_flaw(noted_table& table, std::string flaw);
+    hidden_place forget_hidden(table_note& note, hidden_place column) const;
     void find_clear_values(noted_table& table);
     void note_emptied(noted_table& table);
     database_result<void> store_changed();

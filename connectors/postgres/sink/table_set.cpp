@@ -36,7 +36,9 @@ database_result<std::string> table_set::shard_of(const table_feed& feed) const {
 }
 
 database_result<void> table_set::load() {
-    if (auto loaded = notes_.load(); !loaded) return loaded;
+    if (auto loaded = notes_.load([this](noted_table& each) { hidden_.follow_options(each); });
+        !loaded)
+        return loaded;
     auto found = read_stored_tables(database_.session(), options_, "tables");
     if (!found) return std::unexpected(found.error());
     for (auto& each : *found) {
@@ -76,7 +78,7 @@ database_result<void> table_set::find_notes(const std::set<std::string>& topics)
             for (const auto& column : each.outline->columns) {
                 if (written.find(options_.stored_name(column.name)) == nullptr &&
                     !each.noted->note.skipped_columns.contains(column.name))
-                    notes_.hide_column(*each.noted, column.name, false);
+                    hidden_.hide(*each.noted, column.name, false);
             }
         }
     }
@@ -436,8 +438,8 @@ database_result<row_mapping*> table_set::add_mapping(table_feed& feed, record_sh
         done = shape.schema == nullptr ? fit_untyped(feed, outline, record)
                                        : fit(feed, outline, record);
         // The return to a known shape must get here too.
-        if (done && feed.outline && feed.noted->is_copy && shape.schema != nullptr &&
-            notes_.note_columns(*feed.noted, {*feed.outline, outline}))
+        if (done && feed.noted->is_copy && shape.schema != nullptr &&
+            hidden_.note_columns(feed, outline, types.omitted))
             feed.mappings.clear();
         auto definition = outline_json(outline);
         const bool is_readable = read_outline(*base::json::value::parse(definition)).has_value();

@@ -7,8 +7,8 @@
 #include "base/time/clock.hpp"
 #include "connectors/postgres/sink/cautions.hpp"
 #include "connectors/postgres/sink/evolution_plan.hpp"
+#include "connectors/postgres/sink/hidden_columns.hpp"
 #include "connectors/postgres/sink/row_mapping.hpp"
-#include "connectors/postgres/sink/table_notes.hpp"
 #include "connectors/postgres/sink/table_writer.hpp"
 
 namespace weir::connectors::postgres {
@@ -58,12 +58,14 @@ class table_set {
           options_(options),
           host_(host),
           tolerates_(tolerates),
-          notes_(database, options, host) {}
+          notes_(database, options, host),
+          hidden_(notes_, options, host) {}
 
     database_result<void> load();
     // Makes the notes watch the tables of these topics, before their next record.
     database_result<void> find_notes(const std::set<std::string>& topics);
     table_notes& notes() { return notes_; }
+    hidden_columns& hidden() { return hidden_; }
     std::vector<std::string> quoted_names() const;
     std::list<table_feed>& feeds_of(std::string_view topic);
     // Also reads the feed's table if it may have changed.
@@ -134,6 +136,7 @@ class table_set {
     sdk::host host_;
     bool tolerates_;
     table_notes notes_;
+    hidden_columns hidden_;
     std::map<std::string, sink_table> tables_;                         // by quoted name
     std::map<std::string, std::list<table_feed>, std::less<>> feeds_;  // by topic
     std::vector<sink_table*> current_;  // in the order of their first use in this transaction

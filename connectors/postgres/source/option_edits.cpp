@@ -4,10 +4,9 @@
 #include <charconv>
 #include <utility>
 
-#include "base/json/value.hpp"
-#include "base/text/java_regex.hpp"
 #include "connectors/postgres/source/events/record_key.hpp"
 #include "connectors/postgres/source/events/record_names.hpp"
+#include "connectors/postgres/source/key_steps.hpp"
 #include "connectors/postgres/source/publication/publication_plan.hpp"
 #include "connectors/postgres/source/publication/table_drift.hpp"
 #include "connectors/postgres/source/rules/hashing.hpp"
@@ -37,79 +36,6 @@ class checksum {
 
   private:
     std::string text_;
-};
-
-// The steps of sdk::key_steps_setting.
-class key_steps {
-  public:
-    explicit key_steps(const source_settings& settings) {
-        if (settings.key_steps.empty()) return;
-        const auto list =
-            base::json::value::parse(settings.key_steps).value_or(base::json::value());
-        for (const auto& each : list.items()) {
-            auto& added = steps_.emplace_back();
-            added.key = each["key"].string();
-            added.field = each["field"].string();
-            added.omits = each["omits"].string();
-            if (each["deletes"].is_true()) added.skipped |= operation_bit('d');
-            if (each["truncates"].is_true()) added.skipped |= operation_bit('t');
-            if (each["rewrites"].is_true()) added.skipped |= operation_bit('w');
-            if (each["needs_tombstones"].is_true() && !settings.events.tombstones)
-                added.skipped |= operation_bit('d');
-            added.fills_nulls = each["defaults"].is_true();
-            added.routes = each["routes"].is_true();
-            added.negates = each["negate"].is_true();
-            added.pattern = each["topics"].string();
-            if (added.pattern.empty()) continue;
-            if (auto made = base::java_regex::of_pattern(added.pattern))
-                added.topics = std::move(*made);
-        }
-    }
-
-    struct effects {
-        std::string key;                     // empty if no step changes the keys
-        std::vector<std::string> omissions;  // a text for each step that leaves out data
-        std::vector<std::string> masks;      // the same, without steps whose predicate is negated
-        std::uint32_t skipped = 0;           // see operation_bit()
-        bool fills_nulls = false;
-    };
-    effects of_topic(std::string_view topic) const {
-        effects out;
-        std::string fields;      // count only if a later step makes the key
-        bool is_routed = false;  // so a predicate may see any topic
-        for (const auto& each : steps_) {
-            if (!is_routed && each.topics && each.topics->matches(topic) == each.negates) continue;
-            const auto test = is_routed ? (each.negates ? "!" : "=") + each.pattern : "=";
-            if (!each.field.empty()) fields += each.field + test + '\n';
-            if (!each.key.empty()) out.key += std::exchange(fields, {}) + each.key + test + '\n';
-            if (!each.omits.empty()) out.omissions.push_back(each.omits + test);
-            if (!each.omits.empty() && !each.negates) out.masks.push_back(each.omits);
-            out.skipped |= each.skipped;
-            out.fills_nulls |= each.fills_nulls;
-            is_routed |= each.routes;
-        }
-        return out;
-    }
-
-    bool always_skips(char operation) const {
-        return std::ranges::any_of(steps_, [&](const step& each) {
-            return !each.topics && (each.skipped & operation_bit(operation)) != 0;
-        });
-    }
-
-  private:
-    struct step {
-        std::string key;
-        std::string field;
-        std::string omits;
-        std::string pattern;
-        std::optional<base::java_regex> topics;
-        bool negates = false;
-        bool routes = false;
-        std::uint32_t skipped = 0;  // see operation_bit()
-        bool fills_nulls = false;
-    };
-    std::vector<step> steps_;
 };
 
 // One of the forms whose values are the same in plain JSON.

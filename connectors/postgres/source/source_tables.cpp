@@ -163,6 +163,9 @@ void postgres_source::begin_backfill() {
     if (exact_) exact_->queued(owed);
     for (const auto& [name, needs_reset] : owed.unrepaired)
         note_unrepaired(name, needs_reset);
+    if (!owed.keeps_clear_rows.empty())
+        note_flaw("the earlier records of " + owed.keeps_clear_rows +
+                  ", which has no key, do not follow its new column rules");
     std::erase_if(stored_.earlier.unrepaired,
                   [&](const auto& each) { return owed.whole.contains(each.first); });
     note_surveyed_names(owed.known);

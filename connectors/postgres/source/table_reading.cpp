@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "connectors/postgres/source/events/record_key.hpp"
+#include "connectors/postgres/source/key_steps.hpp"
 #include "connectors/postgres/source/publication/table_drift.hpp"
 
 namespace weir::connectors::postgres {
@@ -86,6 +87,7 @@ void keep_earlier_shapes(const opened_stream& opened, const snapshot_place& plac
     const auto was_read = [&](const known_table& each) { return names.contains(each.name); };
     std::erase_if(now.tables, was_read);
     if (!names.empty()) now.rules = earlier.rules;
+    if (!names.empty()) now.hidings = earlier.hidings;
     std::ranges::copy_if(earlier.tables, std::back_inserter(now.tables), was_read);
     std::ranges::sort(now.tables);
 }
@@ -150,6 +152,12 @@ owed_tables find_owed_rows(const source_settings& settings, const opened_stream&
     history.uses_table_key = [&](const relation& of) {
         return std::ranges::is_permutation(record_key(of, settings.events), of.key);
     };
+    if (known && known->hidings && known->hidings != now.listed.hidings) {
+        history.hides_more = [&, steps = std::make_shared<key_steps>(settings),
+                              events = events_of(settings, opened)](const relation& of) {
+            return steps->hides_more(of, events, *known->hidings);
+        };
+    }
     history.truncates = settings.events.format == event_format::exact;
     history.owed = std::move(owed);
     if (wanted.repairs) {

@@ -118,6 +118,7 @@ class comparison {
         if (drift && drift->needs_read && is_wanted && !history_.repairs)
             out_.unrepaired[now.name] |=
                 needs_more_than_read(*each.table, before != nullptr ? *before : now, *drift);
+        if (drift && drift->keeps_clear_rows && is_wanted) out_.keeps_clear_rows = now.name;
         // Only a truncate event removes the rows that were deleted meanwhile.
         if (drift && before != nullptr && is_wanted && !history_.truncates &&
             lacks_deletes({*before, now}))
@@ -228,6 +229,7 @@ class comparison {
              .defines_default = history_.defines_default,
              .has_other_rules =
                  history_.known->rules != 0 && history_.known->rules != out_.known.rules,
+             .has_new_step = history_.hides_more && history_.hides_more(each.named->of),
              .repairs_rules = history_.repairs_rules});
     }
 

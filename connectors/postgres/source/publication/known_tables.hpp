@@ -41,6 +41,7 @@ struct capture_history {
     bool repairs_rules = false;         // so are those of a table whose column rules have changed
     std::function<bool(const relation&, const column&)> keep = {};  // empty: all columns
     std::function<bool(const relation&)> uses_table_key = {};       // empty: all tables do
+    std::function<bool(const relation&)> hides_more = {};           // a new step does; empty: none
     // If the first stream continues that of another program: the oldest transaction whose DDL
     // nobody may have seen. Otherwise 0.
     std::uint32_t unseen_since = 0;
@@ -69,6 +70,8 @@ struct owed_tables {
     std::set<std::string> rewritten;
     // The tables that need a back-fill which `repairs` withholds; true: it would not be enough.
     std::map<std::string, bool> unrepaired;
+    // A table without a key whose column rules have changed. A back-fill would add rows.
+    std::string keeps_clear_rows;
 };
 // `now` says when and by which filter `all` was listed; its tables are not used.
 owed_tables find_owed(const std::vector<table_facts>& all, bool via_root, known_tables now,

@@ -167,7 +167,8 @@ std::optional<table_drift> drift_of_rows(const table_facts& table, const known_t
 // Adds the effect of changed options to `drift`.
 void add_option_drift(const table_facts& table, const table_shape& before,
                       const drift_context& context, std::optional<table_drift>& drift) {
-    const bool has_other_rules = context.has_other_rules && table.rules != before.rules;
+    const bool has_other_rules =
+        context.has_new_step || (context.has_other_rules && table.rules != before.rules);
     if (!has_other_rules && (!table.is_exact || before.is_exact)) return;
     if (drift)
         drift->cause += ". It also ";
@@ -179,7 +180,10 @@ void add_option_drift(const table_facts& table, const table_shape& before,
     // Without a truncate event, a row replaces its earlier record only if it has the same key.
     const bool keeps_key = !table.of.key.empty() && table.key_rules == before.key_rules;
     drift->needs_read |= table.is_exact || (context.repairs_rules && keeps_key);
-    if (!drift->needs_read) drift->cause += ". To read its rows again, run `weir snapshot`";
+    drift->keeps_clear_rows =
+        context.repairs_rules && !table.is_exact && table.of.key.empty() && table.bytes > 0;
+    if (!drift->needs_read && !drift->keeps_clear_rows)
+        drift->cause += ". To read its rows again, run `weir snapshot`";
     if (has_other_rules && table.key_rules != before.key_rules)
         drift->changes_keys = drift->changes_key_values = true;
 }

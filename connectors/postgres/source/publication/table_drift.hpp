@@ -27,6 +27,7 @@ struct table_drift {
     bool changes_keys = false;    // earlier records have other keys
     bool changes_values = false;  // also of key columns, if they were altered
     bool changes_key_values = false;
+    bool keeps_clear_rows = false;  // only a reset applies its new column rules to a copy
 };
 
 struct drift_context {
@@ -37,6 +38,7 @@ struct drift_context {
     // With format = "exact": whether the definition event carries this new column's default.
     std::function<bool(const relation&, const column&)> defines_default = {};
     bool has_other_rules = false;  // the source's column rules have changed
+    bool has_new_step = false;     // of `smt`, which hides a column of this table
     bool repairs_rules = false;    // a back-fill applies them, also without format = "exact"
 };
 // `before` is the same relation as `table`.

@@ -7,6 +7,7 @@
 #include <unordered_set>
 #include <utility>
 
+#include "connectors/postgres/source/key_steps.hpp"
 #include "connectors/postgres/source/publication/publication_plan.hpp"
 #include "connectors/postgres/source/publication/table_drift.hpp"
 #include "connectors/postgres/source/publication/topic_naming.hpp"
@@ -203,6 +204,7 @@ class surveyor {
         out_.listed.listed_at = now_.listed.listed_at;
         out_.listed.filter = short_digest(settings_.tables.text());
         out_.listed.rules = rules_checksum(settings_.events.columns);
+        out_.listed.hidings = key_steps(settings_).hidings();
         out_.listed.publication = shape_of(out_.publication);
         out_.state = state_of(settings_, now_.listed);
         out_.server = std::move(now_.server);

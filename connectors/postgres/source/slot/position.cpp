@@ -273,6 +273,7 @@ std::expected<known_tables, std::string> tables_from(const json::value& from) {
     if (!rules) return wrong("rules");
     out.rules = *rules;
     out.filter = from["filter"].string();
+    if (!from["hidings"].is_null()) out.hidings = texts_in(from["hidings"]);
     out.namings = texts_in(from["topics"]).value_or(std::vector<std::string>());
     for (const auto& each : texts_in(from["added"]).value_or(std::vector<std::string>())) {
         const auto id = base::parse_number<std::uint64_t>(each);
@@ -461,6 +462,7 @@ std::string offset_of(const known_tables& tables) {
     out.set("listed_at", tables.listed_at);
     out.set("filter", tables.filter);
     if (!tables.namings.empty()) out.set("topics", json::value::array_of(tables.namings));
+    if (tables.hidings) out.set("hidings", json::value::array_of(*tables.hidings));
     if (tables.rules != 0) out.set("rules", tables.rules);
     if (!tables.added.empty()) out.set("added", std::move(added));
     const auto has_shape = [](const known_table& each) { return each.shape != table_shape(); };

@@ -128,7 +128,7 @@ constexpr place places[] = {
     {"weir_host.input_topic", offsetof(weir_host, input_topic), 56},
     {"weir_host.batch_bytes_max", offsetof(weir_host, batch_bytes_max), 64},
     {"weir_host.loses_definitions", offsetof(weir_host, loses_definitions), 72},
-    {"weir_host.hidden_fields", offsetof(weir_host, hidden_fields), 80},
+    {"weir_host.hiding_of", offsetof(weir_host, hiding_of), 80},
     {"weir_host.may_exclude", offsetof(weir_host, may_exclude), 88},
     {"weir_batch", sizeof(weir_batch), 64},
     {"weir_batch.size", offsetof(weir_batch, size), 0},

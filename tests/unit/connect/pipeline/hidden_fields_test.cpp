@@ -23,36 +23,45 @@ data::transform_step replace(const std::string& option, const std::string& value
     return {.type = "ReplaceField$Value", .options = {{option, value}}};
 }
 
+input_field field(const std::string& name) {
+    return {.topic = "db.public.items", .name = name};
+}
+
 TEST(may_exclude, follows_a_rule_through_a_rename) {
     const auto sink = copy({replace("renames", "a:z")});
     for (const auto& source : {capture("columns.exclude", "public.*.a"),
-                               capture("column.exclude.list", R"(public\.items\.a)")}) {
-        EXPECT_TRUE(may_exclude({&source, &sink}, sink, "z"));
-        EXPECT_FALSE(may_exclude({&source, &sink}, sink, "b"));
+                               capture("column.exclude.list", R"(public\.items\.a)"),
+                               capture("columns.include", "public.items.b")}) {
+        EXPECT_TRUE(may_exclude({&source, &sink}, sink, field("z")));
+        EXPECT_FALSE(may_exclude({&source, &sink}, sink, field("b")));
     }
-    const auto source = capture("column.exclude.list", "public.items.(a|b)");
-    EXPECT_TRUE(may_exclude({&source, &sink}, sink, "b"));
+    const auto either = capture("column.exclude.list", "public.items.(a|b)");
+    EXPECT_TRUE(may_exclude({&either, &sink}, sink, field("b")));
+    const auto other = capture("columns.exclude", "public.users.a");
+    EXPECT_FALSE(may_exclude({&other, &sink}, sink, field("z")));
 }
 
 TEST(may_exclude, leaves_rules_to_the_header_if_it_arrives) {
     const auto source = capture("columns.exclude", "public.items.*");
     const auto sink = copy({});
-    EXPECT_FALSE(may_exclude({&source, &sink}, sink, "a"));
+    EXPECT_FALSE(may_exclude({&source, &sink}, sink, field("a")));
 }
 
-TEST(may_exclude, knows_the_lists_of_a_step) {
-    const auto excludes = copy({replace("exclude", "a")});
-    const auto includes = copy({replace("include", "b")});
-    for (const auto* sink : {&excludes, &includes}) {
-        EXPECT_TRUE(may_exclude({sink}, *sink, "a"));
-        EXPECT_FALSE(may_exclude({sink}, *sink, "b"));
+TEST(hiding_of, knows_the_lists_of_a_step) {
+    for (const auto& sink : {copy({replace("exclude", "a")}), copy({replace("include", "b")})}) {
+        EXPECT_EQ(hiding_of(sink, field("a")), WEIR_FIELD_EXCLUDED);
+        EXPECT_EQ(hiding_of(sink, field("b")), WEIR_FIELD_CLEAR);
     }
 }
 
-TEST(fields_hidden_by, has_the_later_name_of_a_masked_field) {
-    const auto sink = copy(
-        {{.type = "MaskField$Value", .options = {{"fields", "a"}}}, replace("renames", "a:z")});
-    EXPECT_THAT(fields_hidden_by(sink, "db.public.items"), testing::ElementsAre("a", "z"));
+TEST(hiding_of, follows_a_mask_through_a_rename) {
+    const auto mask = [](const std::string& name) {
+        return data::transform_step{.type = "MaskField$Value", .options = {{"fields", name}}};
+    };
+    const auto rename = replace("renames", "a:z");
+    EXPECT_EQ(hiding_of(copy({mask("a"), rename}), field("z")), WEIR_FIELD_MASKED);
+    EXPECT_EQ(hiding_of(copy({rename, mask("z")}), field("z")), WEIR_FIELD_MASKED);
+    EXPECT_EQ(hiding_of(copy({rename, mask("z")}), field("a")), WEIR_FIELD_EXCLUDED);
 }
 
 }  // namespace

@@ -1,0 +1,50 @@
+// key_steps: what the source's `smt` does to the records of a topic, as the worker describes it in
+// sdk::key_steps_setting. Pure.
+#pragma once
+
+#include "base/text/java_regex.hpp"
+#include "connectors/postgres/source/options.hpp"
+
+namespace weir::connectors::postgres {
+
+class key_steps {
+  public:
+    explicit key_steps(const source_settings& settings);
+
+    struct effects {
+        std::string key;                     // empty if no step changes the keys
+        std::vector<std::string> omissions;  // a text for each step that leaves out data
+        std::vector<std::string> masks;      // the same, without steps whose predicate is negated
+        std::uint32_t skipped = 0;           // see operation_bit()
+        bool fills_nulls = false;
+    };
+    effects of_topic(std::string_view topic) const;
+    bool always_skips(char operation) const;
+
+    // A text for each column that a step hides, which also identifies the step's topics. Stored.
+    std::vector<std::string> hidings() const;
+    // Whether a step hides a column of the table, and `earlier` does not list that.
+    bool hides_more(const relation& table, const event_options& events,
+                    std::span<const std::string> earlier) const;
+
+  private:
+    struct step {
+        std::string key;
+        std::string field;
+        std::string omits;
+        std::vector<std::string> hidden;
+        std::string pattern;
+        std::optional<base::java_regex> topics;
+        bool negates = false;
+        bool routes = false;
+        bool follows_router = false;  // so its predicate may see any topic
+        std::uint32_t skipped = 0;    // see operation_bit()
+        bool fills_nulls = false;
+
+        bool skips(std::string_view topic) const;
+        std::string hiding(const std::string& column) const;
+    };
+    std::vector<step> steps_;
+};
+
+}  // namespace weir::connectors::postgres
