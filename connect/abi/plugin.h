@@ -291,10 +291,9 @@ typedef struct weir_host {
     /* Within put() of a sink with weir_sink_wish.cuts: 1 if the topic of the record at `index` may
        have been loading when the record was written. May be null, or beyond `size`. */
     uint8_t (*is_loading)(void* context, uint64_t index);
-    /* Within put() of a sink without weir_sink_wish.cuts: the topic from which the record at
-       `index` was read. It differs from the record's topic after a router; open(), close() and
-       committable() use this name. Empty if the sink has no steps. May be null, or beyond `size`.
-     */
+    /* Within put() of a sink: the topic from which the record at `index` was read. It differs from
+       the record's topic after a router; open(), close() and committable() use this name. Empty if
+       the sink has no steps. May be null, or beyond `size`. */
     weir_text (*input_topic)(void* context, uint64_t index);
     /* The bytes that a batch or write buffer should hold at most under the worker's memory budget;
        UINT64_MAX for no limit. It changes with the load, so ask in each poll() or put(). A single

@@ -41,6 +41,15 @@ bool has_any(const name_set& names, const std::vector<std::string_view>& fields)
     return std::ranges::any_of(fields, [&](auto each) { return names.contains(each); });
 }
 
+// Whether the step may add one of these fields.
+bool inserts(const data::transform_step& step, const name_set& names) {
+    return step.type.contains("InsertField") &&
+           std::ranges::any_of(step.options, [&](const auto& each) {
+               return each.first.ends_with(".field") &&
+                      names.contains(base::trim(each.second, "?!"));
+           });
+}
+
 // `outputs` are the names that the field has had after the component's steps.
 weir_field_hiding hiding_by_steps(const component& of, const std::string& topic,
                                   const name_set& outputs) {
@@ -56,7 +65,10 @@ weir_field_hiding hiding_by_steps(const component& of, const std::string& topic,
         if (step.type.ends_with("$Key") || (!topic.empty() && skips_input(of, index, topic)))
             continue;
         const auto kept = kept_fields(step);
-        const bool sees_row = std::ranges::none_of(std::span(of.smt).subspan(index), opens_event);
+        const auto later = std::span(of.smt).subspan(index);
+        if (std::ranges::any_of(later, [&](const auto& each) { return inserts(each, names); }))
+            continue;
+        const bool sees_row = std::ranges::none_of(later, opens_event);
         if (sees_row && !kept.empty() && !has_any(all_names, kept)) return WEIR_FIELD_EXCLUDED;
         if (!has_any(all_names, hidden_fields(step))) continue;
         if (!step.type.contains("MaskField") || !has_any(names, hidden_fields(step)))
@@ -86,7 +98,9 @@ rule_names names_in(std::string rule) {
     return {.table = column.empty() ? "" : take_last(), .column = column};
 }
 
-bool rule_excludes(const component& source, const std::string& topic, const name_set& names) {
+// With `counts_patterns`, a rule that does not spell out the column counts too.
+bool rule_excludes(const component& source, const std::string& topic, const name_set& names,
+                   bool counts_patterns) {
     const auto names_column = [&](const rule_names& rule) {
         return std::ranges::any_of(names,
                                    [&](auto& each) { return base::lower(each) == rule.column; });
@@ -98,14 +112,15 @@ bool rule_excludes(const component& source, const std::string& topic, const name
     };
     const auto may_match = [&](const std::string& text) {
         const auto rule = names_in(text);
-        return may_be_of_table(rule) && (rule.column.empty() || names_column(rule));
+        return may_be_of_table(rule) &&
+               (rule.column.empty() ? counts_patterns : names_column(rule));
     };
     const auto matches = [&](const std::string& text) {
         const auto rule = names_in(text);
         return may_be_of_table(rule) && names_column(rule);
     };
     const auto leaves_out = [&](std::span<const std::string> included) {
-        return !included.empty() && std::ranges::none_of(included, matches);
+        return counts_patterns && !included.empty() && std::ranges::none_of(included, matches);
     };
     return std::ranges::any_of(list_of(source, "columns.exclude"), may_match) ||
            std::ranges::any_of(list_of(source, "column.exclude.list"), may_match) ||
@@ -144,7 +159,7 @@ struct exclusion_search {
             return true;
         const auto inputs = with_input_names(writer, names);
         lacks_header |= defeats_header(writer);
-        if (is_source) return lacks_header && rule_excludes(writer, topic, inputs);
+        if (is_source) return rule_excludes(writer, topic, inputs, lacks_header);
         return std::ranges::any_of(
             writer.from, [&](const auto& each) { return find(each, inputs, lacks_header); });
     }

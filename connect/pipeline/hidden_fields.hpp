@@ -10,8 +10,8 @@ namespace weir::connect::pipeline {
 // What the sink's own steps do to it.
 weir_field_hiding hiding_of(const component& sink, const input_field& field);
 
-// Whether the sink's records may lack it because an earlier component leaves it out. A column rule
-// does not count if the source's header data::excluded_header reaches the sink unchanged.
+// Whether the sink's records may lack it because an earlier component leaves it out. A pattern in a
+// column rule does not count if the header data::excluded_header reaches the sink unchanged.
 bool may_exclude(const component_list& all, const component& sink, const input_field& field);
 
 // The columns of a source's tables that this step of its `smt` may mask or exclude.

@@ -54,8 +54,6 @@ std::string describe_key_steps(const std::vector<data::transform_step>& steps, b
     std::vector<base::json::value> out;
     std::set<std::string_view> copied;  // the fields that a later ValueToKey reads
     const bool unwraps = std::ranges::any_of(steps, may_unwrap);
-    const bool is_outbox = std::ranges::any_of(
-        steps, [](const auto& each) { return each.type.ends_with("EventRouter"); });
     for (const auto& step : steps | std::views::reverse) {
         const auto items = step.type.ends_with("$Value") ? items_naming(step, copied) : "";
         auto entry = base::json::value::object();
@@ -78,8 +76,8 @@ std::string describe_key_steps(const std::vector<data::transform_step>& steps, b
         } else if (changes_values(step) || (is_filter(step) && !drops_tombstones)) {
             entry.set("omits", checksum_of(step_text(step, !tests_topic(step))));
         }
-        // Reading an outbox again would repeat its events.
-        if (const auto hidden = hidden_columns({.smt = steps}, step); !hidden.empty() && !is_outbox)
+        if (step.type.ends_with("EventRouter")) entry.set("outbox", true);
+        if (const auto hidden = hidden_columns({.smt = steps}, step); !hidden.empty())
             entry.set("hides", base::json::value::array_of(hidden));
         if (entry.members().empty() && (out.empty() || !is_router(step))) continue;
         if (is_router(step)) entry.set("routes", true);

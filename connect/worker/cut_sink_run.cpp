@@ -24,6 +24,7 @@ struct put_call {
     std::vector<weir_record> records;
     std::vector<const kafka::message*> origins;
     std::vector<std::uint8_t> is_loading;
+    std::vector<weir_text> input_topics;  // empty if the sink has no steps
     std::vector<weir_result> results;
     std::optional<call_end> end;
 };
@@ -224,6 +225,8 @@ class sink_session {
                     return stop_at(message, std::move(checked));
                 call.records.push_back(**record);
                 call.is_loading.push_back(each.is_loading ? 1 : 0);
+                if (!setup_.component->smt.empty())
+                    call.input_topics.push_back(data::text_of(message.topic));
                 call.origins.push_back(&message);
             }
         }
@@ -235,7 +238,9 @@ class sink_session {
         decoder_.hand_over(call_memory_);
         call_ = std::move(call);
         const auto write = [this] {
-            call_.end = plugin_.put(call_.records, call_.results, {.is_loading = call_.is_loading});
+            call_.end =
+                plugin_.put(call_.records, call_.results,
+                            {.is_loading = call_.is_loading, .input_topics = call_.input_topics});
         };
         put_at_ms_ = base::steady_ms();
         if (is_full) {

@@ -92,8 +92,10 @@ def excluded_while_weir_is_stopped(sync):
 @full_scenario
 def a_step_of_the_sink_includes_less(sync):
     start(sync, UPSERT | unwrap())
-    edit(sync, UPSERT | unwrap({"type": "ReplaceField$Value", "include": "id,b"}))
+    edit(sync, UPSERT | unwrap({"type": "ReplaceField$Value", "include": "b"}))
     problem(sync, "copy", 'keeps its clear values.*DROP COLUMN "?a')
+    sync.target("alter table items drop a")
+    has_no_problem(sync)
 
 
 @full_scenario
@@ -106,12 +108,27 @@ def a_step_of_the_sink_renames_and_masks_it(sync):
 @full_scenario
 def a_mask_of_another_topic_changes_nothing(sync):
     other = MASK | {"predicate": {"type": "TopicNameMatches", "pattern": ".*kinds"}}
-    router = {"type": "RegexRouter", "regex": ".*[.](.*)", "replacement": "$1"}
+    router = {"type": "RegexRouter", "regex": ".*[.](.*)", "replacement": "copy_$1"}
     start(sync, UPSERT | {"smt": [router]}, unwrap())
     edit(sync, UPSERT | {"smt": [other, router]}, unwrap(other))
     sync.apply("items", "insert into items values (2, 'clear')")
     sync.expect("select definition->>'hidden_columns' from weir.notes", None)
     assert "rows again" not in sync.weir.log()
+
+
+@full_scenario
+def a_wider_predicate_reads_only_the_added_table(sync):
+    def masking(pattern):
+        return unwrap(MASK | {"predicate": {"type": "TopicNameMatches", "pattern": pattern}})
+
+    sync.source("create table more(id int primary key, a text); insert into more values (1, 'a')")
+    sink = UPSERT | {"from": ["shop.*"], "table": "{topic}"}
+    sync.source("create table items(id int primary key, a text); insert into items values (1, 'a')")
+    sync.start(sink, masking(".*items")).expect("select a from shop_public_more", "a")
+    sync.reload(sync.components(sink, masking(".*(items|more)")))
+    sync.expect("select a from shop_public_more", "*")
+    assert "public.items has different column rules" not in sync.weir.log()
+    assert "public.more has different column rules" in sync.weir.log()
 
 
 @full_scenario

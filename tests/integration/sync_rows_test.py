@@ -17,7 +17,8 @@ def the_placeholder_of_plain_rows_is_an_option(sync):
     sync.start_sink(upsert)
     sync.produce({"id": 1, "t": "a"}, {"id": 1, "t": debeziums, "n": 0})
     sync.expect("select t, n from events", ("a", 0))
-    for n, (option, text, stored) in enumerate((("?", "?", "a"), ("", debeziums, debeziums)), 1):
+    cases = (("?", "?", "a"), ("?", debeziums, "a"), ("", debeziums, debeziums))
+    for n, (option, text, stored) in enumerate(cases, 1):
         sync.reload(sync.sink("copy", upsert | {"from": ["events"],
                                                 "unavailable.value.placeholder": option}))
         sync.produce({"id": 1, "t": text, "n": n})

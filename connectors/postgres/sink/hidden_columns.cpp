@@ -33,7 +33,7 @@ void note_renames(const outline_change& change, table_note& note) {
 weir_field_hiding hidden_columns::hiding_of(const noted_table& table,
                                             const std::string& name) const {
     if (!table.stored.source.table.empty()) return WEIR_FIELD_CLEAR;
-    return host_.hiding_of(notes_.input_of(table.stored), name);
+    return host_.hiding_of(table.note.input.value_or(""), name);
 }
 
 void hidden_columns::follow_options(noted_table& table) {
@@ -76,13 +76,23 @@ void hidden_columns::note_definition(table_set& tables, table_feed& feed,
     }
 }
 
+void hidden_columns::note_input(noted_table& table, std::string_view topic) {
+    auto& input = table.note.input;
+    if (input == topic || input == "") return;
+    input = input ? "" : topic;
+    notes_.note_change(table);
+}
+
 bool hidden_columns::note_columns(table_feed& feed, const table_outline& now,
                                   std::span<const std::string> omitted) {
     auto& table = *feed.noted;
     auto& note = table.note;
     const auto hidden = note.hidden_columns.size();
     const auto note_clear = [&](const outline_column& column) {
-        if (note.clear_columns.contains(column.name)) return;
+        // The sink writes a key column whatever its steps do to the value.
+        if (note.clear_columns.contains(column.name) ||
+            std::ranges::count(now.key, column.name) > 0)
+            return;
         if (hiding_of(table, column.name) != WEIR_FIELD_CLEAR) return;
         note.clear_columns.insert(column.name);
         notes_.note_change(table);
@@ -94,7 +104,7 @@ bool hidden_columns::note_columns(table_feed& feed, const table_outline& now,
         if (now.find(name) != nullptr || std::ranges::count(omitted, name) > 0) continue;
         if (!note.absent_columns.insert(name).second) continue;
         notes_.note_change(table);
-        if (host_.may_exclude(notes_.input_of(table.stored), name)) hide(table, name, true);
+        if (host_.may_exclude(table.note.input.value_or(""), name)) hide(table, name, true);
     }
     for (const auto& each : now.columns) {
         note_clear(each);

@@ -19,6 +19,8 @@ class hidden_columns {
     void follow_options(noted_table& table);
     // Call it before the feed gets the outline `now`.
     void note_definition(table_set& tables, table_feed& feed, const table_outline& now);
+    // The feed has a row from this topic, as the sink reads it.
+    void note_input(noted_table& table, std::string_view topic);
     // Records without definitions have the columns of `now`, and may omit the values of others.
     // The source names the columns that it leaves out, one per line. Both return whether that
     // changes which columns are hidden.

@@ -93,8 +93,8 @@ constexpr sdk::option sink_option_rows[] = {
      .text = "For records without types: assume Debezium's default encoding of the target "
              "column's type."},
     {.name = "unavailable.value.placeholder",
-     .text = "Placeholder for unchanged TOAST values, unless a record's types header names one. "
-             "Default: Debezium's. If empty, only change events have one."},
+     .text = "A further placeholder for unchanged TOAST values, besides Debezium's. If empty, a "
+             "row has none unless it is known to be of a captured table."},
     {.name = "state_schema", .initial = "weir", .text = "Schema of the sink's own tables."},
 };
 

@@ -187,6 +187,8 @@ database_result<row_mapping*> record_router::mapping_for(const routed& input) {
     if (keys == key_mode::record_key && shape.key.empty() && !feed.has_events)
         return bad_record(
             "the record has no key, which primary.key.mode = \"record_key\" requires");
+    if (!value.is_absent())
+        tables_.hidden().note_input(*feed.noted, host_.input_topic(input.record, input.index));
     auto added = tables_.add_mapping(feed, std::move(shape), input.record);
     if (!added || !feed.outline || !feed.noted->is_copy) return added;
     for (const auto& each : feed.outline->columns) {
@@ -217,7 +219,8 @@ database_result<void> record_router::add_row(const routed& input, const weir_rec
     const bool is_update = value.op() == 'u' || has_header(input.record, "__debezium.oldkey");
     // After ExtractNewRecordState, a row does not say whether it is an update.
     const bool may_update = value.op() == 0 && options_.inserts > insert_mode::insert;
-    const auto row = mapping.row_of(input.record, is_update || may_update, tools_);
+    const bool is_literal = options_.placeholder == "" && !value.is_event() && !value.is_captured();
+    const auto row = mapping.row_of(input.record, is_update || (may_update && !is_literal), tools_);
     if (!row) return bad_record(row.error());
     if (value.is_text() && tables_.tolerates() && !mapping.takes_text())
         return bad_record(

@@ -106,9 +106,9 @@ row_mapping::row_mapping(record_shape shape, const target_table& table, const si
       topic_(topic),
       folds_names_(options.folds_names) {
     const auto types = types_in(shape_.schema);
-    const auto placeholder = types.placeholder.empty() ? options.placeholder : types.placeholder;
-    if (!types.is_exact && (shape_.is_event || placeholder != ""))
-        placeholder_.emplace(placeholder.value_or(""));
+    if (!types.is_exact) placeholders_.emplace_back(types.placeholder);
+    if (!types.is_exact && !options.placeholder.value_or("").empty())
+        placeholders_.emplace_back(*options.placeholder);
     const auto member_for = [&](std::string_view name, const row_types& in) {
         member out{.name = std::string(name), .from = {.is_exact = types.is_exact}};
         const auto index = table.index_of(options.stored_name(name));

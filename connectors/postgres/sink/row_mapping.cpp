@@ -128,7 +128,8 @@ void row_mapping::set_members(std::span<sink_cell> row, const weir_value& object
         next = found + 1;
         if (found->column == SIZE_MAX) continue;
         found->was_seen = has_content_ = has_row_content_ = true;
-        if (is_update && placeholder_ && placeholder_->matches(pairs[index + 1]))
+        const auto matches = [&](const auto& each) { return each.matches(pairs[index + 1]); };
+        if (is_update && std::ranges::any_of(placeholders_, matches))
             row[found->column].is = cell_state::unchanged;
         else
             set(row, *found, pairs[index + 1], with);

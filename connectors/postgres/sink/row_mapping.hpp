@@ -94,7 +94,7 @@ class row_mapping {
     std::vector<member> key_members_;
     std::vector<std::size_t> key_;
     std::vector<std::pair<record_column, std::size_t>> record_columns_;
-    std::optional<connect::data::toast_placeholder> placeholder_;
+    std::vector<connect::data::toast_placeholder> placeholders_;
     bool has_content_ = false;
     bool has_row_content_ = false;
     std::string error_;  // of the current row

@@ -32,6 +32,7 @@ void read_schema_notes(const base::json::value& from, table_note& into) {
     for (const auto& [name, each] : from["hidden_columns"].members())
         into.hidden_columns[name] = {each["source"].is_true(), each["values"].is_true(),
                                      step_in(each["step"].string())};
+    if (from["input"].is_string()) into.input = from["input"].string();
     for (const auto& each : from["clear_columns"].items())
         into.clear_columns.emplace(each.string());
     for (const auto& [name, each] : from["former_names"].members())
@@ -69,6 +70,7 @@ void write_schema_notes(const table_note& note, base::json::value& into) {
             out.set("step", each.step == WEIR_FIELD_MASKED ? "masks" : "excludes");
         return out;
     });
+    if (note.input) into.set("input", *note.input);
     if (!note.clear_columns.empty()) into.set("clear_columns", value::array_of(note.clear_columns));
     set_map("parts", note.parts, [](const known_part& each) {
         return value::object({{"oid", each.id}, {"checksum", each.checksum}});

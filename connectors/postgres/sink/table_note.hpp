@@ -61,6 +61,7 @@ struct table_note {
     std::map<std::string, hidden_column> hidden_columns = {};  // that the sink wrote before
     // Of records without definitions: the columns that the sink has written without a mask.
     std::set<std::string> clear_columns = {};
+    std::optional<std::string> input = {};  // their topic before the steps; empty: several
     // The columns that records without definitions no longer have: dropped, renamed or excluded.
     std::set<std::string> absent_columns = {};
     std::map<std::string, std::string> former_names = {};  // of columns, with their present ones

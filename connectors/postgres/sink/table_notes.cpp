@@ -31,12 +31,10 @@ bool lists_feed(const std::vector<std::string>& topics, const stored_table& feed
 }
 
 // The usual router takes the prefix off.
-bool is_topic_of(const stored_table& feed, const std::string& topic) {
-    return topic == feed.topic || topic.ends_with("." + feed.topic);
-}
-
 std::ptrdiff_t count_topics_of(const stored_table& feed, const std::set<std::string>& topics) {
-    return std::ranges::count_if(topics, [&](const auto& each) { return is_topic_of(feed, each); });
+    return std::ranges::count_if(topics, [&](const std::string& each) {
+        return each == feed.topic || each.ends_with("." + feed.topic);
+    });
 }
 
 // The load of an empty table looks like a load whose condition matches no row.
@@ -472,16 +470,6 @@ void table_notes::forget_difference(noted_table& table, const std::string& text)
     if (at == std::string::npos) return;
     table.note.difference.erase(at, text.size());
     note_change(table);
-}
-
-std::string table_notes::input_of(const stored_table& feed) const {
-    std::set<std::string> found;
-    for (const auto* topics : {&topics_.read, &begun_topics_, &late_topics_}) {
-        if (topics->contains(feed.topic)) return feed.topic;
-        std::ranges::copy_if(*topics, std::inserter(found, found.end()),
-                             [&](const auto& each) { return is_topic_of(feed, each); });
-    }
-    return found.size() == 1 ? *found.begin() : "";
 }
 
 void table_notes::note_redefined(noted_table& table, const table_outline& outline,

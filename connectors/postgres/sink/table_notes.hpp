@@ -89,8 +89,6 @@ class table_notes {
     // A load does not end this problem. `text` says what differs, and what to do before a reset.
     void note_difference(noted_table& table, const std::string& text);
     void forget_difference(noted_table& table, const std::string& text);
-    // The topic from which the sink reads the feed; empty if its routers do not show that.
-    std::string input_of(const stored_table& feed) const;
     // A row without its event has data::redefined_header.
     void note_redefined(noted_table& table, const table_outline& outline, std::string_view names,
                         std::int64_t record_ms);

@@ -6,9 +6,22 @@
 #include "base/json/value.hpp"
 #include "connectors/postgres/source/events/record_names.hpp"
 #include "connectors/postgres/source/events/table_activity.hpp"
-#include "connectors/postgres/source/rules/hashing.hpp"
 
 namespace weir::connectors::postgres {
+
+namespace {
+
+// Whether an item of key_steps::hidings() applies to this column of the topic.
+bool has_hidden(std::string_view hiding, const std::string& column, const std::string& topic) {
+    if (!hiding.starts_with(column + '\n')) return false;
+    const auto test = hiding.substr(column.size() + 1);
+    if (test.starts_with('?')) return test == "?=";
+    if (test.size() <= 1) return true;
+    const auto topics = base::java_regex::of_pattern(test.substr(1));
+    return topics && topics->matches(topic) == test.starts_with('=');
+}
+
+}  // namespace
 
 key_steps::key_steps(const source_settings& settings) {
     if (settings.key_steps.empty()) return;
@@ -29,6 +42,7 @@ key_steps::key_steps(const source_settings& settings) {
         added.fills_nulls = each["defaults"].is_true();
         added.routes = each["routes"].is_true();
         added.follows_router = std::exchange(is_routed, is_routed || added.routes);
+        added.is_outbox = each["outbox"].is_true();
         added.negates = each["negate"].is_true();
         added.pattern = each["topics"].string();
         if (added.pattern.empty()) continue;
@@ -42,7 +56,7 @@ bool key_steps::step::skips(std::string_view topic) const {
 }
 
 std::string key_steps::step::hiding(const std::string& column) const {
-    return short_digest(column + (negates ? "\n!" : "\n=") + pattern);
+    return column + (follows_router ? "\n?" : "\n") + (negates ? "!" : "=") + pattern;
 }
 
 key_steps::effects key_steps::of_topic(std::string_view topic) const {
@@ -78,14 +92,20 @@ std::vector<std::string> key_steps::hidings() const {
 
 bool key_steps::hides_more(const relation& table, const event_options& events,
                            std::span<const std::string> earlier) const {
-    for (const auto& each : steps_) {
-        const auto is_new = [&](const column& field) {
-            const auto name = field_name_of(field.name, events);
-            return std::ranges::count(each.hidden, name) > 0 &&
-                   std::ranges::count(earlier, each.hiding(name)) == 0;
+    const auto topic = topic_of(table, events);
+    // Reading an outbox again would repeat its events.
+    const auto is_outbox = [&](const step& each) { return each.is_outbox && !each.skips(topic); };
+    if (std::ranges::any_of(steps_, is_outbox)) return false;
+    for (const auto& field : table.columns) {
+        const auto name = field_name_of(field.name, events);
+        const auto begins_to_hide = [&](const step& each) {
+            const auto covers = [&](const std::string& former) {
+                return former == each.hiding(name) || has_hidden(former, name, topic);
+            };
+            return std::ranges::count(each.hidden, name) > 0 && !each.skips(topic) &&
+                   std::ranges::none_of(earlier, covers);
         };
-        if (std::ranges::any_of(table.columns, is_new) && !each.skips(topic_of(table, events)))
-            return true;
+        if (std::ranges::any_of(steps_, begins_to_hide)) return true;
     }
     return false;
 }

@@ -21,7 +21,7 @@ class key_steps {
     effects of_topic(std::string_view topic) const;
     bool always_skips(char operation) const;
 
-    // A text for each column that a step hides, which also identifies the step's topics. Stored.
+    // A text for each column that a step hides, with the step's topics; see slot/FORMAT.md.
     std::vector<std::string> hidings() const;
     // Whether a step hides a column of the table, and `earlier` does not list that.
     bool hides_more(const relation& table, const event_options& events,
@@ -37,6 +37,7 @@ class key_steps {
         std::optional<base::java_regex> topics;
         bool negates = false;
         bool routes = false;
+        bool is_outbox = false;
         bool follows_router = false;  // so its predicate may see any topic
         std::uint32_t skipped = 0;    // see operation_bit()
         bool fills_nulls = false;

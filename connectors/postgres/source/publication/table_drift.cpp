@@ -179,9 +179,12 @@ void add_option_drift(const table_facts& table, const table_shape& before,
                         : "has earlier records in a format that is not exact";
     // Without a truncate event, a row replaces its earlier record only if it has the same key.
     const bool keeps_key = !table.of.key.empty() && table.key_rules == before.key_rules;
-    drift->needs_read |= table.is_exact || (context.repairs_rules && keeps_key);
+    // A step that hides a column follows one that drops truncate events.
+    const bool lacks_key = table.of.key.empty() && context.uses_table_key;
+    const bool would_add_rows = lacks_key && (!table.is_exact || context.has_new_step);
+    drift->needs_read |= table.is_exact ? !would_add_rows : context.repairs_rules && keeps_key;
     drift->keeps_clear_rows =
-        context.repairs_rules && !table.is_exact && table.of.key.empty() && table.bytes > 0;
+        would_add_rows && (context.repairs_rules || context.has_new_step) && table.bytes > 0;
     if (!drift->needs_read && !drift->keeps_clear_rows)
         drift->cause += ". To read its rows again, run `weir snapshot`";
     if (has_other_rules && table.key_rules != before.key_rules)

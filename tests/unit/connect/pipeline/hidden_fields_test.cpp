@@ -41,7 +41,7 @@ TEST(may_exclude, follows_a_rule_through_a_rename) {
     EXPECT_FALSE(may_exclude({&other, &sink}, sink, field("z")));
 }
 
-TEST(may_exclude, leaves_rules_to_the_header_if_it_arrives) {
+TEST(may_exclude, leaves_patterns_to_the_header_if_it_arrives) {
     const auto source = capture("columns.exclude", "public.items.*");
     const auto sink = copy({});
     EXPECT_FALSE(may_exclude({&source, &sink}, sink, field("a")));
@@ -52,6 +52,13 @@ TEST(hiding_of, knows_the_lists_of_a_step) {
         EXPECT_EQ(hiding_of(sink, field("a")), WEIR_FIELD_EXCLUDED);
         EXPECT_EQ(hiding_of(sink, field("b")), WEIR_FIELD_CLEAR);
     }
+}
+
+TEST(hiding_of, spares_a_field_that_a_later_step_inserts) {
+    const data::transform_step insert = {.type = "InsertField$Value",
+                                         .options = {{"topic.field", "a?"}}};
+    EXPECT_EQ(hiding_of(copy({replace("include", "b"), insert}), field("a")), WEIR_FIELD_CLEAR);
+    EXPECT_EQ(hiding_of(copy({insert, replace("include", "b")}), field("a")), WEIR_FIELD_EXCLUDED);
 }
 
 TEST(hiding_of, follows_a_mask_through_a_rename) {
