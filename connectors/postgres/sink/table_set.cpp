@@ -212,6 +212,9 @@ database_result<std::optional<target_table>> table_set::parent_for(const table_o
 
 void table_set::check_field_lists() {
     if (feeds_.empty() || !std::exchange(has_new_outline_, false)) return;
+    // Before the first record, nothing shows the columns.
+    if (std::ranges::none_of(all_feeds(), [](auto* each) { return each->outline.has_value(); }))
+        return;
     auto unused = options_.included.empty() ? options_.excluded : options_.included;
     for (const auto& [topic, feeds] : feeds_) {
         for (const auto& feed : feeds) {
