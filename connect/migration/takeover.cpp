@@ -85,12 +85,20 @@ void keep_records(section& source) {
     if (!source.value("topic.prefix").empty()) source.set("schema.name.adjustment.mode", "none");
 }
 
+// Only a step makes a header of bytes or of a time.
+void keep_headers(section& source) {
+    const auto converter = source.value("header.converter");
+    if (!source.value("transforms").empty() && configs::matches_any("|*SimpleHeader*", converter))
+        source.set("header_format", "connect");
+}
+
 void plan_source(section& source, const saved_connector& saved, const flat_config& worker) {
     const bool is_debezium = source.translated.class_name.starts_with("io.debezium.");
     const auto member = is_debezium ? option_text(source, "topic.prefix") : source.value("file");
     const auto partition =
         member.empty() ? json() : json::object({{is_debezium ? "server" : "filename", member}});
     if (is_debezium) keep_records(source);
+    keep_headers(source);
     auto start = current_offsets(source, saved.offsets, partition);
     if (is_debezium && source.value("plugin.name") != "pgoutput") {
         return source.comment(

@@ -109,6 +109,7 @@ struct component {
     std::int64_t record_bytes_max = 0;  // 0: as the client's settings have it
     bool writes_captured_rows = false;  // it is a capture, or a transform downstream of one
     std::optional<bool> types_header;
+    bool has_connect_headers = false;       // header_format
     std::string compression;                // empty: as the client's settings have it
     std::vector<topic_group> topic_groups;  // the first that matches applies
     // Also of a sink: offsets as the REST API lists them, used only while none are stored.

@@ -108,6 +108,7 @@ class applier {
         }
         if (name == "assignment") to_.assignment = value.text;
         if (name == "types_header") to_.types_header = value.integer != 0;
+        if (name == "header_format") to_.has_connect_headers = value.text == "connect";
         if (name == "sql") to_.stream.sql = value.text;
         if (name == "to") to_.topic = to_.stream.to = value.text;
         if (name == "format" && value.text == "debezium")

@@ -4,6 +4,7 @@
 
 #include "base/time/clock.hpp"
 #include "connect/data/column_types.hpp"
+#include "connect/data/connect_text.hpp"
 #include "connect/data/reload_headers.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
 #include "connect/worker/cut_record.hpp"
@@ -58,7 +59,9 @@ std::expected<std::span<const kafka::header>, std::string> record_encoder::heade
     auto& into = headers_.emplace_back();
     for (std::uint32_t index = 0; index < from.header_count; ++index) {
         const auto& each = from.headers[index];
-        auto bytes = plain_bytes_of(each.value);
+        auto bytes = plain_bytes_of(component_.has_connect_headers
+                                        ? data::to_connect_text(each.value, memory_)
+                                        : each.value);
         if (!bytes) return std::unexpected(bytes.error());
         into.push_back({.key = data::view(each.key), .value = *bytes});
     }

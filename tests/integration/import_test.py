@@ -155,7 +155,9 @@ def substitutes():
         "io.debezium.transforms.outbox.EventRouter",
         {"table.field.event.payload.id": "a", "route.topic.replacement": "${STAGE}"})),
         "value.converter": "io.debezium.converters.ByteBufferConverter"}
-    assert run_import(saved("a.json", outbox), STAGE="b")[1]["source"]["a"]["smt"] == [
+    source = run_import(saved("a.json", outbox), STAGE="b")[1]["source"]["a"]
+    assert source["header_format"] == "connect"
+    assert source["smt"] == [
         {"type": outbox["transforms.box.type"], "route.topic.replacement": "${env:STAGE}"}]
 
 

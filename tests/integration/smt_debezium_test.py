@@ -214,6 +214,22 @@ def stable_avro_schemas(sync):
     assert registry.latest("merged-value")["namespace"] == "merged"
 
 
+@full_scenario
+def headers_in_connects_format(sync):
+    sync.source(r"""create table outbox(id int primary key, aggregatetype text, aggregateid text,
+        payload text, b bytea, at timestamp, d date, t time(3)); insert into outbox values (1, 'a',
+        'k', 'p', '\x00ff', '2026-12-30 01:02:03.456789', '2020-01-01', '01:02:03')""")
+    sync.weir.write(component("source", "shop", {
+        "dsn": sync.source.dsn, "slot.name": sync.name, "time.precision.mode": "connect",
+        "header_format": "connect", "smt": [{
+            "type": "EventRouter",
+            "table.fields.additional.placement": "b:header,at:header,d:header,t:header"}]}))
+    sync.weir.start()
+    headers = dict(sync.records("outbox.event.a", 1)[0].headers())
+    assert [headers[each] for each in ("id", "b", "at", "d", "t")] == [
+        b"1", b"AP8=", b"2026-12-30T01:02:03.456Z", b"2020-01-01", b"01:02:03.000Z"], headers
+
+
 @scenario
 def bad_outbox_rows(sync):
     sync.source("""create table outbox(id serial primary key, aggregatetype text,

@@ -3,11 +3,9 @@
 #include <cmath>
 #include <limits>
 
-#include "base/text/base64.hpp"
-#include "base/time/calendar.hpp"
+#include "connect/data/connect_text.hpp"
 #include "connect/data/decimal.hpp"
 #include "connect/data/number_text.hpp"
-#include "transforms/smt/date_format.hpp"
 
 namespace weir::transforms::smt {
 namespace {
@@ -99,21 +97,6 @@ cast_result to_boolean(const data::value& of) {
     return data::make_integer(WEIR_BOOLEAN, number->of.integer != 0 ? 1 : 0);
 }
 
-std::int64_t ms_of(const data::value& of) {
-    return of.kind == WEIR_DATE ? base::ms_of_days(of.of.integer) : of.of.integer;
-}
-
-// Values.dateFormatFor: a time before the second day of 1970, a date at midnight, else both.
-std::string date_text(std::int64_t ms) {
-    static const auto time = date_format::of_pattern("HH:mm:ss.SSS'Z'");
-    static const auto date = date_format::of_pattern("yyyy-MM-dd");
-    static const auto both = date_format::of_pattern("yyyy-MM-dd'T'HH:mm:ss.SSS'Z'");
-    const auto& format = ms < base::day_ms ? time : ms % base::day_ms == 0 ? date : both;
-    std::string out;
-    format->append(ms, out);
-    return out;
-}
-
 cast_result to_text(const data::value& of, data::arena& memory) {
     const auto kept = [&](std::string_view text) { return data::make_string(memory.copy(text)); };
     switch (of.kind) {
@@ -126,21 +109,16 @@ cast_result to_text(const data::value& of, data::arena& memory) {
         case WEIR_STRING:
         case WEIR_JSON:
             return data::make_string(data::text(of));
-        case WEIR_BYTES: {
-            const auto size = base::base64_size(of.count);
-            auto* const out = static_cast<char*>(memory.take(size, 1));
-            base::write_base64(data::text(of), out);
-            return data::make_string({out, size});
-        }
         case WEIR_DECIMAL: {
             const auto text = data::decimal_text(of);
             if (!text) return out_of_range("a decimal with too many digits");
             return kept(*text);
         }
+        case WEIR_BYTES:
         case WEIR_DATE:
         case WEIR_TIME:
         case WEIR_TIMESTAMP:
-            return kept(date_text(ms_of(of)));
+            return data::to_connect_text(of, memory);
         default:
             return kept(data::number_text::of_integer(of.of.integer));
     }
