@@ -185,7 +185,9 @@ void add_option_drift(const table_facts& table, const table_shape& before,
     drift->needs_read |= table.is_exact ? !would_add_rows : context.repairs_rules && keeps_key;
     drift->keeps_clear_rows =
         would_add_rows && (context.repairs_rules || context.has_new_step) && table.bytes > 0;
-    if (!drift->needs_read && !drift->keeps_clear_rows)
+    const bool needs_reset =
+        drift->keeps_clear_rows || (context.repairs_rules && table.key_rules != before.key_rules);
+    if (!drift->needs_read && !needs_reset)
         drift->cause += ". To read its rows again, run `weir snapshot`";
     if (has_other_rules && table.key_rules != before.key_rules)
         drift->changes_keys = drift->changes_key_values = true;
