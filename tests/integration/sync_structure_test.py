@@ -474,5 +474,13 @@ def a_parent_that_only_the_target_has_is_reported(sync):
     assert "only the target has this partitioned table" in sync.verb("verify", 1)
 
 
+@full_scenario
+def the_widest_table_has_defaults(sync):
+    columns = ", ".join(f"c{n} smallint default {n}" for n in range(1599))
+    sync.source(f"create table wide(id int primary key, {columns}); insert into wide values (1)")
+    sync.start(MIRROR).expect("select id, c1598 from wide", (1, 1598), seconds=14)
+    sync.verb("verify", 0)
+
+
 if __name__ == "__main__":
     main()

@@ -113,7 +113,9 @@ database_result<void> read_columns(sql_session& on, const string& ids, const tab
             string(collation_column) +
             "array_to_string(a.attmissingval, '') AS missing, "
             "nullif(nullif(a.attcollation, 0), 100)::regcollation AS collation_name, "
-            "a.attgenerated, pg_get_expr(d.adbin, d.adrelid) AS initial, "
+            // With a table, each call takes time for all its columns. A default names none.
+            "a.attgenerated, pg_get_expr(d.adbin, CASE a.attgenerated WHEN '' THEN 0 ELSE "
+            "d.adrelid END) AS initial, "
             "has_column_privilege(a.attrelid, a.attnum, 'SELECT') AS can_select FROM pg_attribute "
             "a "
             "JOIN pg_class c ON c.oid = a.attrelid "

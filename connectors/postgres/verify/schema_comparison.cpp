@@ -26,10 +26,10 @@ SELECT attname AS name, p.*, EXISTS (SELECT FROM pg_depend own
 FROM pg_attribute a JOIN pg_type t ON t.oid = atttypid
 LEFT JOIN pg_attrdef d ON adrelid = attrelid AND adnum = attnum, LATERAL (VALUES
   ('default', CASE WHEN attgenerated <> '' THEN 'the expression ' || pg_get_expr(adbin, adrelid)
-    WHEN attidentity <> '' OR pg_get_expr(adbin, adrelid) = format('nextval(%L::regclass)',
+    WHEN attidentity <> '' OR pg_get_expr(adbin, 0) = format('nextval(%L::regclass)',
       pg_get_serial_sequence(coalesce(pg_partition_root(attrelid), attrelid::regclass)::text,
         attname)) THEN 'a sequence'
-    ELSE coalesce(pg_get_expr(adbin, adrelid), pg_get_expr(typdefaultbin, 0), 'none') END),
+    ELSE coalesce(pg_get_expr(adbin, 0), pg_get_expr(typdefaultbin, 0), 'none') END),
   ('collation', coalesce((SELECT collname::text FROM pg_collation WHERE oid = attcollation),
     'default')),
   ('enum labels', (WITH RECURSIVE nested AS (SELECT t.oid AS id UNION
