@@ -35,7 +35,7 @@ constexpr std::array unused_keys = {
     connect_key{"offsets.storage.topic", false, true,
                 "source positions are always stored in connect-offsets"},
     connect_key{"header.converter", true, true,
-                "a text header is written as it is, and any other as JSON"},
+                "a text header is written as it is, and any other as header_format says"},
     connect_key{"errors.deadletterqueue.topic.replication.factor", false, true,
                 "the replication factor follows from the cluster"},
     connect_key{"errors.deadletterqueue.context.headers.enable", false, true,

@@ -76,7 +76,10 @@ std::string describe_key_steps(const std::vector<data::transform_step>& steps, b
         } else if (changes_values(step) || (is_filter(step) && !drops_tombstones)) {
             entry.set("omits", checksum_of(step_text(step, !tests_topic(step))));
         }
-        if (step.type.ends_with("EventRouter")) entry.set("outbox", true);
+        if (step.type.ends_with("EventRouter")) {
+            const auto column = kafka::value_of(step.options, "route.by.field");
+            entry.set("outbox", std::string(column.empty() ? "aggregatetype" : column));
+        }
         if (const auto hidden = hidden_columns({.smt = steps}, step); !hidden.empty())
             entry.set("hides", base::json::value::array_of(hidden));
         if (entry.members().empty() && (out.empty() || !is_router(step))) continue;

@@ -18,6 +18,10 @@ def unwrap(*steps):
     return {"smt": [{"type": "ExtractNewRecordState"}, *steps]}
 
 
+def only(pattern):
+    return {"predicate": {"type": "TopicNameMatches", "pattern": pattern}}
+
+
 def start(sync, sink, source=None, more=""):
     sync.source("""create table items(id int primary key, a text, b text);
         create table kinds(id int primary key);
@@ -107,7 +111,7 @@ def a_step_of_the_sink_renames_and_masks_it(sync):
 
 @full_scenario
 def a_mask_of_another_topic_changes_nothing(sync):
-    other = MASK | {"predicate": {"type": "TopicNameMatches", "pattern": ".*kinds"}}
+    other = MASK | only(".*kinds")
     router = {"type": "RegexRouter", "regex": ".*[.](.*)", "replacement": "copy_$1"}
     start(sync, UPSERT | {"smt": [router]}, unwrap())
     edit(sync, UPSERT | {"smt": [other, router]}, unwrap(other))
@@ -119,7 +123,7 @@ def a_mask_of_another_topic_changes_nothing(sync):
 @full_scenario
 def a_wider_predicate_reads_only_the_added_table(sync):
     def masking(pattern):
-        return unwrap(MASK | {"predicate": {"type": "TopicNameMatches", "pattern": pattern}})
+        return unwrap(MASK | only(pattern))
 
     sync.source("create table more(id int primary key, a text); insert into more values (1, 'a')")
     sink = UPSERT | {"from": ["shop.*"], "table": "{topic}"}
@@ -129,6 +133,44 @@ def a_wider_predicate_reads_only_the_added_table(sync):
     sync.expect("select a from shop_public_more", "*")
     assert "public.items has different column rules" not in sync.weir.log()
     assert "public.more has different column rules" in sync.weir.log()
+
+
+@full_scenario
+def a_mask_applies_to_one_of_two_merged_topics(sync):
+    router = {"type": "RegexRouter", "regex": ".*", "replacement": "all"}
+    masked = UPSERT | {"smt": [MASK | only(".*second"), router]}
+    sync.source("""create table first(id int primary key, a text);
+        create table second(like first including all); insert into first values (1, 'a')""")
+    sync.start(UPSERT | {"smt": [router]}, unwrap()).expect("select a from items", "a")
+    sync.source("insert into second values (2, 'a')")
+    sync.expect("select a from items", "a", "a")
+    sync.reload(sync.components(masked, unwrap()))
+    keeps_values(sync, "a")
+    reset(sync, "copy")
+    sync.expect("select a from items", "a", "*")
+    sync.crash_weir()
+    sync.source("insert into second values (3, 'a')")
+    sync.expect("select a from items", "a", "*", "*")
+    assert not sync.weir.trace("copy")
+    sync.expect("select definition->>'hidden_columns' from weir.notes", None)
+
+
+@full_scenario
+def outboxes_do_not_exempt_other_tables(sync):
+    routers = [{"type": "EventRouter", **only(each)} for each in (".*box1", ".*box2")]
+    start(sync, UPSERT, PLAIN | {"smt": routers + unwrap()["smt"]})
+    edit(sync, UPSERT, PLAIN | {"smt": routers + unwrap(MASK)["smt"]})
+    sync.expect("select a from items", "*")
+
+
+@full_scenario
+def a_plain_key_does_not_prevent_the_back_fill(sync):
+    source = PLAIN | {"columns.plain_keys": True, "columns.distinct_keys": False}
+    sync.source("create table users(email text primary key, ssn text);"
+                "insert into users values ('a', 'clear')")
+    sync.start(None, source).equal("users")
+    sync.reload(sync.components(None, source | {"column.mask.with.1.chars": "public.users..*"}))
+    sync.expect("select ssn from users", "*")
 
 
 @full_scenario

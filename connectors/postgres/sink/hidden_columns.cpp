@@ -1,6 +1,7 @@
 #include "connectors/postgres/sink/hidden_columns.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/text/lists.hpp"
 #include "connectors/postgres/sink/table_set.hpp"
@@ -29,19 +30,29 @@ void note_renames(const outline_change& change, table_note& note) {
 
 }  // namespace
 
-// A step does not reach the columns of a change event.
-weir_field_hiding hidden_columns::hiding_of(const noted_table& table,
-                                            const std::string& name) const {
-    if (!table.stored.source.table.empty()) return WEIR_FIELD_CLEAR;
-    return host_.hiding_of(table.note.input.value_or(""), name);
+hidden_columns::hiding hidden_columns::hiding_of(const noted_table& table,
+                                                 const std::string& name) const {
+    hiding out;
+    for (const auto& topic : table.note.inputs) {
+        const auto step = host_.hiding_of(topic, name);
+        if (step != WEIR_FIELD_CLEAR) ++out.topics;
+        // Only a reset removes the values of some topics and keeps those of the others.
+        out.is_excluded &= step == WEIR_FIELD_EXCLUDED;
+    }
+    return out;
 }
 
 void hidden_columns::follow_options(noted_table& table) {
     auto& columns = table.note.hidden_columns;
-    for (const auto& name : table.note.clear_columns) {
-        const auto step = hiding_of(table, name);
+    for (auto& [name, hidden_topics] : table.note.written_columns) {
+        const auto now = hiding_of(table, name);
         const auto stored = options_.stored_name(name);
-        if (step != WEIR_FIELD_CLEAR || columns.contains(stored)) columns[stored].step = step;
+        if (now.topics > hidden_topics) {
+            columns[stored].step = now.is_excluded ? WEIR_FIELD_EXCLUDED : WEIR_FIELD_MASKED;
+            continue;
+        }
+        if (std::exchange(hidden_topics, now.topics) != now.topics) notes_.note_change(table);
+        if (columns.contains(stored)) columns[stored].step = WEIR_FIELD_CLEAR;
     }
     std::erase_if(columns, [&](const auto& each) {
         const auto& [name, column] = each;
@@ -77,9 +88,11 @@ void hidden_columns::note_definition(table_set& tables, table_feed& feed,
 }
 
 void hidden_columns::note_input(noted_table& table, std::string_view topic) {
-    auto& input = table.note.input;
-    if (input == topic || input == "") return;
-    input = input ? "" : topic;
+    if (table.note.inputs.contains(topic)) return;
+    table.note.inputs.emplace(topic);
+    for (auto& [name, hidden_topics] : table.note.written_columns) {
+        if (host_.hiding_of(topic, name) != WEIR_FIELD_CLEAR) ++hidden_topics;
+    }
     notes_.note_change(table);
 }
 
@@ -88,26 +101,27 @@ bool hidden_columns::note_columns(table_feed& feed, const table_outline& now,
     auto& table = *feed.noted;
     auto& note = table.note;
     const auto hidden = note.hidden_columns.size();
-    const auto note_clear = [&](const outline_column& column) {
+    const auto note_written = [&](const outline_column& column) {
         // The sink writes a key column whatever its steps do to the value.
-        if (note.clear_columns.contains(column.name) ||
+        if (note.written_columns.contains(column.name) ||
             std::ranges::count(now.key, column.name) > 0)
             return;
-        if (hiding_of(table, column.name) != WEIR_FIELD_CLEAR) return;
-        note.clear_columns.insert(column.name);
+        note.written_columns[column.name] = hiding_of(table, column.name).topics;
         notes_.note_change(table);
     };
+    const auto input = note.inputs.size() == 1 ? *note.inputs.begin() : "";
     // An earlier release has stored only the outline.
-    if (feed.outline && note.clear_columns.empty())
-        std::ranges::for_each(feed.outline->columns, note_clear);
-    for (const auto& name : note.clear_columns) {
+    if (feed.outline && note.written_columns.empty())
+        std::ranges::for_each(feed.outline->columns, note_written);
+    for (const auto& [name, hidden_topics] : note.written_columns) {
+        if (hidden_topics > 0 && hidden_topics == std::ssize(note.inputs)) continue;
         if (now.find(name) != nullptr || std::ranges::count(omitted, name) > 0) continue;
         if (!note.absent_columns.insert(name).second) continue;
         notes_.note_change(table);
-        if (host_.may_exclude(table.note.input.value_or(""), name)) hide(table, name, true);
+        if (host_.may_exclude(input, name)) hide(table, name, true);
     }
     for (const auto& each : now.columns) {
-        note_clear(each);
+        note_written(each);
         if (note.absent_columns.erase(each.name) == 0) continue;
         notes_.note_change(table);
         const auto found = note.hidden_columns.find(options_.stored_name(each.name));

@@ -19,7 +19,7 @@ class hidden_columns {
     void follow_options(noted_table& table);
     // Call it before the feed gets the outline `now`.
     void note_definition(table_set& tables, table_feed& feed, const table_outline& now);
-    // The feed has a row from this topic, as the sink reads it.
+    // The feed has a row without an event from this topic, as the sink reads it.
     void note_input(noted_table& table, std::string_view topic);
     // Records without definitions have the columns of `now`, and may omit the values of others.
     // The source names the columns that it leaves out, one per line. Both return whether that
@@ -33,8 +33,14 @@ class hidden_columns {
     void hide(noted_table& table, const std::string& name, bool is_of_source);
 
   private:
+    // What the sink's steps do to a column in the topics of its feed.
+    struct hiding {
+        std::int64_t topics = 0;  // in which they hide it
+        bool is_excluded = true;  // in all topics
+    };
+
     void hide_former_names(noted_table& table, const std::string& name);
-    weir_field_hiding hiding_of(const noted_table& table, const std::string& name) const;
+    hiding hiding_of(const noted_table& table, const std::string& name) const;
 
     table_notes& notes_;
     const sink_options& options_;

@@ -187,8 +187,6 @@ database_result<row_mapping*> record_router::mapping_for(const routed& input) {
     if (keys == key_mode::record_key && shape.key.empty() && !feed.has_events)
         return bad_record(
             "the record has no key, which primary.key.mode = \"record_key\" requires");
-    if (!value.is_absent())
-        tables_.hidden().note_input(*feed.noted, host_.input_topic(input.record, input.index));
     auto added = tables_.add_mapping(feed, std::move(shape), input.record);
     if (!added || !feed.outline || !feed.noted->is_copy) return added;
     for (const auto& each : feed.outline->columns) {
@@ -198,29 +196,38 @@ database_result<row_mapping*> record_router::mapping_for(const routed& input) {
     return added;
 }
 
-database_result<void> record_router::add_row(const routed& input, const weir_record* moved_from) {
-    const row_form value(input.record.value);
-    if (data::is_null(value.row())) return bad_record("the event has no row");
-    const auto found = mapping_for(input);
-    if (!found) return std::unexpected(found.error());
+// Call it after mapping_for(), which puts the row's mapping first.
+void record_router::note_headers(const routed& input) {
     const auto excluded = header_text(input.record, data::excluded_header);
     // Without the other mappings, the sink notices when the column returns.
     if (!excluded.empty() && tables_.hidden().note_excluded(*input.feed.noted, excluded))
         input.feed.mappings.erase(std::next(input.feed.mappings.begin()),
                                   input.feed.mappings.end());
-    if (!value.is_event() && input.record.header_count > 0) {
+    if (!row_form(input.record.value).is_event()) {
         const auto redefined = header_text(input.record, data::redefined_header);
         if (!redefined.empty() && input.feed.outline)
             tables_.notes().note_redefined(*input.feed.noted, *input.feed.outline, redefined,
                                            input.record.timestamp_ms);
     }
+}
+
+database_result<void> record_router::add_row(const routed& input, const weir_record* moved_from) {
+    const row_form value(input.record.value);
+    if (data::is_null(value.row())) return bad_record("the event has no row");
+    // The table of a view counts as a copy only after its first row.
+    if ((input.feed.noted->is_copy || value.is_of_view()) && !value.is_event())
+        tables_.hidden().note_input(*input.feed.noted,
+                                    host_.input_topic(input.record, input.index));
+    const auto found = mapping_for(input);
+    if (!found) return std::unexpected(found.error());
+    if (input.record.header_count > 0) note_headers(input);
     auto& mapping = **found;
     const auto& key = mapping.key();
     const bool is_update = value.op() == 'u' || has_header(input.record, "__debezium.oldkey");
     // After ExtractNewRecordState, a row does not say whether it is an update.
     const bool may_update = value.op() == 0 && options_.inserts > insert_mode::insert;
     const bool is_literal = options_.placeholder == "" && !value.is_event() && !value.is_captured();
-    const auto row = mapping.row_of(input.record, is_update || (may_update && !is_literal), tools_);
+    const auto row = mapping.row_of(input.record, (is_update || may_update) && !is_literal, tools_);
     if (!row) return bad_record(row.error());
     if (value.is_text() && tables_.tolerates() && !mapping.takes_text())
         return bad_record(

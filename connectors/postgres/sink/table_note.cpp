@@ -32,9 +32,10 @@ void read_schema_notes(const base::json::value& from, table_note& into) {
     for (const auto& [name, each] : from["hidden_columns"].members())
         into.hidden_columns[name] = {each["source"].is_true(), each["values"].is_true(),
                                      step_in(each["step"].string())};
-    if (from["input"].is_string()) into.input = from["input"].string();
-    for (const auto& each : from["clear_columns"].items())
-        into.clear_columns.emplace(each.string());
+    for (const auto& each : from["inputs"].items())
+        into.inputs.emplace(each.string());
+    for (const auto& [name, each] : from["written_columns"].members())
+        into.written_columns[name] = number(each);
     for (const auto& [name, each] : from["former_names"].members())
         into.former_names[name] = each.string();
     for (const auto& [name, each] : from["column_types"].members())
@@ -70,8 +71,8 @@ void write_schema_notes(const table_note& note, base::json::value& into) {
             out.set("step", each.step == WEIR_FIELD_MASKED ? "masks" : "excludes");
         return out;
     });
-    if (note.input) into.set("input", *note.input);
-    if (!note.clear_columns.empty()) into.set("clear_columns", value::array_of(note.clear_columns));
+    if (!note.inputs.empty()) into.set("inputs", value::array_of(note.inputs));
+    set_map("written_columns", note.written_columns, [](std::int64_t each) { return value(each); });
     set_map("parts", note.parts, [](const known_part& each) {
         return value::object({{"oid", each.id}, {"checksum", each.checksum}});
     });

@@ -59,9 +59,10 @@ struct table_note {
     bool awaits_load = false;        // the table has rows, but the feed has written none
     bool was_filled = false;         // the former rows are older than the sink's first load
     std::map<std::string, hidden_column> hidden_columns = {};  // that the sink wrote before
-    // Of records without definitions: the columns that the sink has written without a mask.
-    std::set<std::string> clear_columns = {};
-    std::optional<std::string> input = {};  // their topic before the steps; empty: several
+    // Of rows without events: their topics before the sink's steps, and for each written column
+    // the number of those topics in which a step has hidden it all along.
+    std::set<std::string, std::less<>> inputs = {};
+    std::map<std::string, std::int64_t> written_columns = {};
     // The columns that records without definitions no longer have: dropped, renamed or excluded.
     std::set<std::string> absent_columns = {};
     std::map<std::string, std::string> former_names = {};  // of columns, with their present ones

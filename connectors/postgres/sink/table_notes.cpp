@@ -495,8 +495,9 @@ void table_notes::note_redefined(noted_table& table, const table_outline& outlin
 }
 
 table_notes::hidden_place table_notes::forget_hidden(table_note& note, hidden_place column) const {
-    std::erase_if(note.clear_columns,
-                  [&](const auto& each) { return options_.stored_name(each) == column->first; });
+    std::erase_if(note.written_columns, [&](const auto& each) {
+        return options_.stored_name(each.first) == column->first;
+    });
     return note.hidden_columns.erase(column);
 }
 

@@ -64,7 +64,8 @@ LEFT JOIN LATERAL (
       AND refobjsubid = a.attnum AND classid = 'pg_class'::regclass UNION ALL
     SELECT refobjid FROM pg_attrdef d JOIN pg_depend ON classid = 'pg_attrdef'::regclass
       AND objid = d.oid WHERE adrelid = a.attrelid AND adnum = a.attnum
-      AND CASE a.attgenerated WHEN '' THEN pg_get_expr(adbin, 0) END LIKE 'nextval(%')) LIMIT 1) s ON true
+      AND CASE a.attgenerated WHEN '' THEN pg_get_expr(adbin, 0) END LIKE 'nextval(%'))
+  LIMIT 1) s ON true
 WHERE a.attrelid = $1 AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum)";
 
 constexpr auto target_indexes_query = R"(

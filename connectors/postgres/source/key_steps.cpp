@@ -11,12 +11,13 @@ namespace weir::connectors::postgres {
 
 namespace {
 
-// Whether an item of key_steps::hidings() applies to this column of the topic.
+// Whether an item of key_steps::hidings() applies to this column of the topic. An empty topic is
+// not known.
 bool has_hidden(std::string_view hiding, const std::string& column, const std::string& topic) {
     if (!hiding.starts_with(column + '\n')) return false;
     const auto test = hiding.substr(column.size() + 1);
-    if (test.starts_with('?')) return test == "?=";
     if (test.size() <= 1) return true;
+    if (topic.empty()) return false;
     const auto topics = base::java_regex::of_pattern(test.substr(1));
     return topics && topics->matches(topic) == test.starts_with('=');
 }
@@ -26,7 +27,6 @@ bool has_hidden(std::string_view hiding, const std::string& column, const std::s
 key_steps::key_steps(const source_settings& settings) {
     if (settings.key_steps.empty()) return;
     const auto list = base::json::value::parse(settings.key_steps).value_or(base::json::value());
-    bool is_routed = false;
     for (const auto& each : list.items()) {
         auto& added = steps_.emplace_back();
         for (const auto& column : each["hides"].items())
@@ -41,8 +41,7 @@ key_steps::key_steps(const source_settings& settings) {
             added.skipped |= operation_bit('d');
         added.fills_nulls = each["defaults"].is_true();
         added.routes = each["routes"].is_true();
-        added.follows_router = std::exchange(is_routed, is_routed || added.routes);
-        added.is_outbox = each["outbox"].is_true();
+        added.outbox_column = each["outbox"].string();
         added.negates = each["negate"].is_true();
         added.pattern = each["topics"].string();
         if (added.pattern.empty()) continue;
@@ -51,20 +50,26 @@ key_steps::key_steps(const source_settings& settings) {
     }
 }
 
-bool key_steps::step::skips(std::string_view topic) const {
-    return !follows_router && topics && topics->matches(topic) == negates;
+std::vector<key_steps::applied_step> key_steps::steps_for(std::string_view topic) const {
+    std::vector<applied_step> out;
+    bool is_routed = false;
+    for (const auto& each : steps_) {
+        if (!is_routed && each.topics && each.topics->matches(topic) == each.negates) continue;
+        out.push_back({each, is_routed});
+        is_routed |= each.routes;
+    }
+    return out;
 }
 
 std::string key_steps::step::hiding(const std::string& column) const {
-    return column + (follows_router ? "\n?" : "\n") + (negates ? "!" : "=") + pattern;
+    return column + (negates ? "\n!" : "\n=") + pattern;
 }
 
 key_steps::effects key_steps::of_topic(std::string_view topic) const {
     effects out;
     std::string fields;  // count only if a later step makes the key
-    for (const auto& each : steps_) {
-        if (each.skips(topic)) continue;
-        const auto test = each.follows_router ? (each.negates ? "!" : "=") + each.pattern : "=";
+    for (const auto& [each, is_routed] : steps_for(topic)) {
+        const auto test = is_routed ? (each.negates ? "!" : "=") + each.pattern : "=";
         if (!each.field.empty()) fields += each.field + test + '\n';
         if (!each.key.empty()) out.key += std::exchange(fields, {}) + each.key + test + '\n';
         if (!each.omits.empty()) out.omissions.push_back(each.omits + test);
@@ -93,19 +98,24 @@ std::vector<std::string> key_steps::hidings() const {
 bool key_steps::hides_more(const relation& table, const event_options& events,
                            std::span<const std::string> earlier) const {
     const auto topic = topic_of(table, events);
+    const auto steps = steps_for(topic);
+    std::vector<std::string> names;
+    for (const auto& each : table.columns)
+        names.push_back(field_name_of(each.name, events));
     // Reading an outbox again would repeat its events.
-    const auto is_outbox = [&](const step& each) { return each.is_outbox && !each.skips(topic); };
-    if (std::ranges::any_of(steps_, is_outbox)) return false;
-    for (const auto& field : table.columns) {
-        const auto name = field_name_of(field.name, events);
-        const auto begins_to_hide = [&](const step& each) {
+    const auto is_outbox = [&](const applied_step& each) {
+        return std::ranges::count(names, each.of.outbox_column) > 0;
+    };
+    if (std::ranges::any_of(steps, is_outbox)) return false;
+    for (const auto& each : steps) {
+        for (const auto& name : each.of.hidden) {
             const auto covers = [&](const std::string& former) {
-                return former == each.hiding(name) || has_hidden(former, name, topic);
+                return former == each.of.hiding(name) ||
+                       has_hidden(former, name, each.follows_router ? "" : topic);
             };
-            return std::ranges::count(each.hidden, name) > 0 && !each.skips(topic) &&
-                   std::ranges::none_of(earlier, covers);
-        };
-        if (std::ranges::any_of(steps_, begins_to_hide)) return true;
+            if (std::ranges::count(names, name) > 0 && std::ranges::none_of(earlier, covers))
+                return true;
+        }
     }
     return false;
 }

@@ -33,18 +33,23 @@ class key_steps {
         std::string field;
         std::string omits;
         std::vector<std::string> hidden;
+        std::string outbox_column;
         std::string pattern;
         std::optional<base::java_regex> topics;
         bool negates = false;
         bool routes = false;
-        bool is_outbox = false;
-        bool follows_router = false;  // so its predicate may see any topic
-        std::uint32_t skipped = 0;    // see operation_bit()
+        std::uint32_t skipped = 0;  // see operation_bit()
         bool fills_nulls = false;
 
-        bool skips(std::string_view topic) const;
         std::string hiding(const std::string& column) const;
     };
+    struct applied_step {
+        const step& of;
+        bool follows_router = false;  // so its predicate may see any topic
+    };
+    // The steps that may apply to the topic's records.
+    std::vector<applied_step> steps_for(std::string_view topic) const;
+
     std::vector<step> steps_;
 };
 

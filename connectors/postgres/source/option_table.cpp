@@ -527,7 +527,7 @@ constexpr option rows[] = {
     {.name = "producer.override",
      .type = map,
      .text = "Has no effect: only max.request.size and compression.type are used."},
-    {.name = "header.converter", .accepted = true, .text = "headers are always JSON"},
+    {.name = "header.converter", .accepted = true, .text = "see header_format"},
 };
 
 constexpr refused_option refusals[] = {

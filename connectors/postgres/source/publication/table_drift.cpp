@@ -218,7 +218,7 @@ void note_event_options(const event_options& options, table_facts& table) {
         auto sum = with_name(is_captured ? 1 : 0, std::to_string(field.number));
         if (change != nullptr) sum = with_change(sum, *change);
         table.rules = short_checksum(table.rules * 131ULL + sum);
-        if (std::ranges::count(key, place) > 0)
+        if (std::ranges::count(key, place) > 0 && !options.has_plain_keys)
             table.key_rules = short_checksum(table.key_rules * 131ULL + sum);
     }
 }
