@@ -186,4 +186,12 @@ std::vector<std::string> hidden_columns(const component& source, const data::tra
     return {names.begin(), names.end()};
 }
 
+std::vector<std::string> kept_columns(const component& source, std::size_t index) {
+    const auto steps = std::span(source.smt).subspan(index);
+    if (steps.front().type.ends_with("$Key") || std::ranges::any_of(steps, opens_event)) return {};
+    const auto fields = kept_fields(steps.front());
+    const auto names = with_input_names(source, {fields.begin(), fields.end()});
+    return {names.begin(), names.end()};
+}
+
 }  // namespace weir::connect::pipeline

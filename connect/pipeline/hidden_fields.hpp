@@ -16,5 +16,7 @@ bool may_exclude(const component_list& all, const component& sink, const input_f
 
 // The columns of a source's tables that this step of its `smt` may mask or exclude.
 std::vector<std::string> hidden_columns(const component& source, const data::transform_step& step);
+// The only columns that the step at this index keeps; empty if it has no such list.
+std::vector<std::string> kept_columns(const component& source, std::size_t index);
 
 }  // namespace weir::connect::pipeline

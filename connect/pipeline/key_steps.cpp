@@ -82,6 +82,12 @@ std::string describe_key_steps(const std::vector<data::transform_step>& steps, b
         }
         if (const auto hidden = hidden_columns({.smt = steps}, step); !hidden.empty())
             entry.set("hides", base::json::value::array_of(hidden));
+        if (const auto kept =
+                kept_columns({.smt = steps}, static_cast<std::size_t>(&step - steps.data()));
+            !kept.empty())
+            entry.set("keeps", base::json::value::array_of(kept));
+        if (hides_values(step) && !step.predicate.empty() && !tests_topic(step))
+            entry.set("conditional", true);
         if (entry.members().empty() && (out.empty() || !is_router(step))) continue;
         if (is_router(step)) entry.set("routes", true);
         if (tests_topic(step)) {

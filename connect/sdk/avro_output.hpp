@@ -17,6 +17,7 @@ inline constexpr const char* key_converter_setting = "node.key_converter";
 // records. It has the checksum `field` if it changes a field that a later step copies to the key.
 // `deletes` is true if the step drops deletes, and `routes` if it may change the topic. `topics`
 // and `negate` come from its TopicNameMatches predicate. `hides` lists the columns that it hides.
+// `keeps` lists the only ones that it keeps, and `conditional` says that it has another predicate.
 // `outbox` is the column by which an EventRouter routes.
 inline constexpr const char* key_steps_setting = "node.key_steps";
 // For any source: present if its key converter writes decimals as JSON numbers.

@@ -74,8 +74,8 @@ def excluded_before_a_view_of_debezium_events(sync):
 def a_dropped_column_is_not_taken_for_an_excluded_one(sync):
     start(sync, UPSERT | unwrap(RENAME), EXCLUDED)
     sync.source("alter table items drop b; insert into items values (2)")
-    sync.expect("select definition->'absent_columns'->>0, definition->>'hidden_columns' "
-                "from weir.notes", ("b", None))
+    sync.expect("select definition#>>'{written_columns,shop.public.items,b}', "
+                "definition->>'hidden_columns' from weir.notes", ("a", None))
 
 
 @full_scenario
@@ -164,13 +164,31 @@ def outboxes_do_not_exempt_other_tables(sync):
 
 
 @full_scenario
-def a_plain_key_does_not_prevent_the_back_fill(sync):
+def a_rule_for_a_plain_key_needs_a_reset(sync):
     source = PLAIN | {"columns.plain_keys": True, "columns.distinct_keys": False}
     sync.source("create table users(email text primary key, ssn text);"
                 "insert into users values ('a', 'clear')")
     sync.start(None, source).equal("users")
     sync.reload(sync.components(None, source | {"column.mask.with.1.chars": "public.users..*"}))
+    problem(sync, "shop", "new column rules.*weir reset shop")
+    reset(sync, "shop")
     sync.expect("select ssn from users", "*")
+
+
+@full_scenario
+def exact_follows_a_change_to_plain_keys(sync):
+    source = {"column.mask.with.1.chars": "public.users.email", "columns.distinct_keys": False}
+    sync.source("create table users(email text primary key); insert into users values ('a')")
+    sync.start(None, source).expect("select email from users", "*")
+    sync.reload(sync.components(None, source | {"columns.plain_keys": True}))
+    sync.expect("select email from users", "a")
+
+
+@full_scenario
+def a_step_of_the_source_includes_less(sync):
+    start(sync, UPSERT, PLAIN | unwrap())
+    edit(sync, UPSERT, PLAIN | unwrap({"type": "ReplaceField$Value", "include": "id,b"}))
+    keeps_values(sync, "a")
 
 
 @full_scenario
@@ -179,7 +197,7 @@ def a_table_without_a_key_needs_a_reset(sync):
         insert into items values ('clear')""")
     sync.start(None, PLAIN).equal("items")
     sync.reload(sync.components(None, PLAIN | {"column.mask.with.1.chars": "public.items.a"}))
-    problem(sync, "shop", "no key.*weir reset shop")
+    problem(sync, "shop", "new column rules.*weir reset shop")
     reset(sync, "shop")
     sync.expect("select a from items", "*")
 

@@ -30,33 +30,25 @@ void note_renames(const outline_change& change, table_note& note) {
 
 }  // namespace
 
-hidden_columns::hiding hidden_columns::hiding_of(const noted_table& table,
-                                                 const std::string& name) const {
-    hiding out;
-    for (const auto& topic : table.note.inputs) {
-        const auto step = host_.hiding_of(topic, name);
-        if (step != WEIR_FIELD_CLEAR) ++out.topics;
-        // Only a reset removes the values of some topics and keeps those of the others.
-        out.is_excluded &= step == WEIR_FIELD_EXCLUDED;
-    }
-    return out;
+void hidden_columns::follow_column(noted_table& table, const std::string& name) {
+    auto& columns = table.note.hidden_columns;
+    const auto remedy = table.note.written.remedy_for(name, notes_.facts_of(table));
+    const auto stored = options_.stored_name(name);
+    if (remedy == clear_value_remedy::none && !columns.contains(stored)) return;
+    auto& column = columns[stored];
+    column.remedy = remedy;
+    if (remedy == clear_value_remedy::none && !column.is_of_source &&
+        options_.writes(table.stored.topic, name))
+        columns.erase(stored);
 }
 
 void hidden_columns::follow_options(noted_table& table) {
-    auto& columns = table.note.hidden_columns;
-    for (auto& [name, hidden_topics] : table.note.written_columns) {
-        const auto now = hiding_of(table, name);
-        const auto stored = options_.stored_name(name);
-        if (now.topics > hidden_topics) {
-            columns[stored].step = now.is_excluded ? WEIR_FIELD_EXCLUDED : WEIR_FIELD_MASKED;
-            continue;
-        }
-        if (std::exchange(hidden_topics, now.topics) != now.topics) notes_.note_change(table);
-        if (columns.contains(stored)) columns[stored].step = WEIR_FIELD_CLEAR;
-    }
-    std::erase_if(columns, [&](const auto& each) {
+    if (table.note.written.note_steps(notes_.facts_of(table))) notes_.note_change(table);
+    for (const auto& each : table.note.written.all())
+        follow_column(table, each);
+    std::erase_if(table.note.hidden_columns, [&](const auto& each) {
         const auto& [name, column] = each;
-        return !column.is_of_source && column.step == WEIR_FIELD_CLEAR &&
+        return !column.is_of_source && column.remedy == clear_value_remedy::none &&
                options_.writes(table.stored.topic, name);
     });
 }
@@ -87,58 +79,43 @@ void hidden_columns::note_definition(table_set& tables, table_feed& feed,
     }
 }
 
-void hidden_columns::note_input(noted_table& table, std::string_view topic) {
-    if (table.note.inputs.contains(topic)) return;
-    table.note.inputs.emplace(topic);
-    for (auto& [name, hidden_topics] : table.note.written_columns) {
-        if (host_.hiding_of(topic, name) != WEIR_FIELD_CLEAR) ++hidden_topics;
+void hidden_columns::note_columns(noted_table& table, const std::string& topic,
+                                  std::span<const std::string_view> names) {
+    for (const auto& each : table.note.written.note_row(topic, names, notes_.facts_of(table))) {
+        // Otherwise each new topic would take time for all the others.
+        const bool is_lost = std::ranges::count(names, each) == 0;
+        if (is_lost || table.note.hidden_columns.contains(options_.stored_name(each)))
+            follow_column(table, each);
+        notes_.note_change(table);
     }
-    notes_.note_change(table);
 }
 
-bool hidden_columns::note_columns(table_feed& feed, const table_outline& now,
-                                  std::span<const std::string> omitted) {
-    auto& table = *feed.noted;
-    auto& note = table.note;
-    const auto hidden = note.hidden_columns.size();
-    const auto note_written = [&](const outline_column& column) {
-        // The sink writes a key column whatever its steps do to the value.
-        if (note.written_columns.contains(column.name) ||
-            std::ranges::count(now.key, column.name) > 0)
-            return;
-        note.written_columns[column.name] = hiding_of(table, column.name).topics;
-        notes_.note_change(table);
-    };
-    const auto input = note.inputs.size() == 1 ? *note.inputs.begin() : "";
-    // An earlier release has stored only the outline.
-    if (feed.outline && note.written_columns.empty())
-        std::ranges::for_each(feed.outline->columns, note_written);
-    for (const auto& [name, hidden_topics] : note.written_columns) {
-        if (hidden_topics > 0 && hidden_topics == std::ssize(note.inputs)) continue;
-        if (now.find(name) != nullptr || std::ranges::count(omitted, name) > 0) continue;
-        if (!note.absent_columns.insert(name).second) continue;
-        notes_.note_change(table);
-        if (host_.may_exclude(input, name)) hide(table, name, true);
-    }
-    for (const auto& each : now.columns) {
-        note_written(each);
-        if (note.absent_columns.erase(each.name) == 0) continue;
-        notes_.note_change(table);
-        const auto found = note.hidden_columns.find(options_.stored_name(each.name));
-        if (found == note.hidden_columns.end()) continue;
-        found->second.is_of_source = false;
-        if (found->second.step == WEIR_FIELD_CLEAR) note.hidden_columns.erase(found);
-    }
-    return note.hidden_columns.size() != hidden;
+void hidden_columns::note_row(noted_table& table, std::string_view topic,
+                              const row_mapping& mapping) {
+    const auto* schema = mapping.shape().schema;
+    const auto known = table.row_schemas.find(topic);
+    if (schema == nullptr || (known != table.row_schemas.end() && known->second == schema)) return;
+    table.row_schemas[std::string(topic)] = schema;
+    note_columns(table, std::string(topic), mapping.value_names());
 }
 
-bool hidden_columns::note_excluded(noted_table& table, std::string_view names) {
-    const auto hidden = table.note.hidden_columns.size();
-    for (const auto name : base::split(names, '\n')) {
-        if (table.note.absent_columns.contains(std::string(name)))
-            hide(table, std::string(name), true);
+void hidden_columns::note_outline(noted_table& table, const table_outline& outline) {
+    if (outline.is_exact || !table.note.written.empty()) return;
+    std::vector<std::string_view> names;
+    for (const auto& each : outline.columns) {
+        if (std::ranges::count(outline.key, each.name) == 0) names.push_back(each.name);
     }
-    return table.note.hidden_columns.size() != hidden;
+    note_columns(table, table.stored.topic, names);
+}
+
+void hidden_columns::note_excluded(noted_table& table, const std::string& topic,
+                                   std::string_view names) {
+    for (const auto each : base::split(names, '\n')) {
+        const std::string name(each);
+        if (!table.note.written.note_excluded(topic, name)) continue;
+        follow_column(table, name);
+        notes_.note_change(table);
+    }
 }
 
 void hidden_columns::skip(noted_table& table, const std::string& name) {

@@ -7,6 +7,7 @@
 
 namespace weir::connectors::postgres {
 
+class row_mapping;
 class table_set;
 struct table_feed;
 
@@ -19,28 +20,22 @@ class hidden_columns {
     void follow_options(noted_table& table);
     // Call it before the feed gets the outline `now`.
     void note_definition(table_set& tables, table_feed& feed, const table_outline& now);
-    // The feed has a row without an event from this topic, as the sink reads it.
-    void note_input(noted_table& table, std::string_view topic);
-    // Records without definitions have the columns of `now`, and may omit the values of others.
-    // The source names the columns that it leaves out, one per line. Both return whether that
-    // changes which columns are hidden.
-    bool note_columns(table_feed& feed, const table_outline& now,
-                      std::span<const std::string> omitted);
-    bool note_excluded(noted_table& table, std::string_view names);
+    // The feed has a row without a definition from this topic, as the sink reads it.
+    void note_row(noted_table& table, std::string_view topic, const row_mapping& mapping);
+    // The same for the outline that an earlier release has stored.
+    void note_outline(noted_table& table, const table_outline& outline);
+    // The row's source names the columns that it leaves out, one per line.
+    void note_excluded(noted_table& table, const std::string& topic, std::string_view names);
     // A field list leaves out a column that the records have.
     void skip(noted_table& table, const std::string& name);
     // The sink no longer writes a column that may have its values.
     void hide(noted_table& table, const std::string& name, bool is_of_source);
 
   private:
-    // What the sink's steps do to a column in the topics of its feed.
-    struct hiding {
-        std::int64_t topics = 0;  // in which they hide it
-        bool is_excluded = true;  // in all topics
-    };
-
+    void note_columns(noted_table& table, const std::string& topic,
+                      std::span<const std::string_view> names);
+    void follow_column(noted_table& table, const std::string& name);
     void hide_former_names(noted_table& table, const std::string& name);
-    hiding hiding_of(const noted_table& table, const std::string& name) const;
 
     table_notes& notes_;
     const sink_options& options_;

@@ -196,32 +196,30 @@ database_result<row_mapping*> record_router::mapping_for(const routed& input) {
     return added;
 }
 
-// Call it after mapping_for(), which puts the row's mapping first.
-void record_router::note_headers(const routed& input) {
+// Without definitions, only the rows and their headers show how the columns change.
+void record_router::note_columns(const routed& input, const row_mapping& mapping) {
+    auto& feed = input.feed;
+    if (!feed.outline || feed.outline->is_exact) return;
+    const auto topic = host_.input_topic(input.record, input.index);
+    if (feed.noted->is_copy) tables_.hidden().note_row(*feed.noted, topic, mapping);
+    if (input.record.header_count == 0) return;
     const auto excluded = header_text(input.record, data::excluded_header);
-    // Without the other mappings, the sink notices when the column returns.
-    if (!excluded.empty() && tables_.hidden().note_excluded(*input.feed.noted, excluded))
-        input.feed.mappings.erase(std::next(input.feed.mappings.begin()),
-                                  input.feed.mappings.end());
-    if (!row_form(input.record.value).is_event()) {
-        const auto redefined = header_text(input.record, data::redefined_header);
-        if (!redefined.empty() && input.feed.outline)
-            tables_.notes().note_redefined(*input.feed.noted, *input.feed.outline, redefined,
-                                           input.record.timestamp_ms);
-    }
+    if (!excluded.empty())
+        tables_.hidden().note_excluded(*feed.noted, std::string(topic), excluded);
+    if (row_form(input.record.value).is_event()) return;
+    const auto redefined = header_text(input.record, data::redefined_header);
+    if (!redefined.empty())
+        tables_.notes().note_redefined(*feed.noted, *feed.outline, redefined,
+                                       input.record.timestamp_ms);
 }
 
 database_result<void> record_router::add_row(const routed& input, const weir_record* moved_from) {
     const row_form value(input.record.value);
     if (data::is_null(value.row())) return bad_record("the event has no row");
-    // The table of a view counts as a copy only after its first row.
-    if ((input.feed.noted->is_copy || value.is_of_view()) && !value.is_event())
-        tables_.hidden().note_input(*input.feed.noted,
-                                    host_.input_topic(input.record, input.index));
     const auto found = mapping_for(input);
     if (!found) return std::unexpected(found.error());
-    if (input.record.header_count > 0) note_headers(input);
     auto& mapping = **found;
+    note_columns(input, mapping);
     const auto& key = mapping.key();
     const bool is_update = value.op() == 'u' || has_header(input.record, "__debezium.oldkey");
     // After ExtractNewRecordState, a row does not say whether it is an update.

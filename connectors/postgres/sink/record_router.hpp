@@ -50,7 +50,7 @@ class record_router {
     database_result<void> add_event(const weir_record& record, std::size_t index,
                                     topic_state& topic);
     database_result<void> add_tombstone(const weir_record& record, std::size_t index);
-    void note_headers(const routed& input);
+    void note_columns(const routed& input, const row_mapping& mapping);
     database_result<void> add_row(const routed& input, const weir_record* moved_from);
     database_result<void> add_delete(const routed& input);
     database_result<void> release(topic_state& topic);

@@ -147,4 +147,12 @@ row_mapping::row_mapping(record_shape shape, const target_table& table, const si
     }
 }
 
+std::vector<std::string_view> row_mapping::value_names() const {
+    std::vector<std::string_view> out;
+    for (const auto& each : members_) {
+        if (std::ranges::count(shape_.key, each.name) == 0) out.push_back(each.name);
+    }
+    return out;
+}
+
 }  // namespace weir::connectors::postgres

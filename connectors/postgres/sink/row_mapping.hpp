@@ -47,6 +47,8 @@ class row_mapping {
 
     const record_shape& shape() const { return shape_; }
     const std::vector<std::size_t>& key() const { return key_; }
+    // The members of a typed row, except those of the key, which is written whatever a step does.
+    std::vector<std::string_view> value_names() const;
     // Whether any column has received a member or the whole value.
     bool has_content() const { return has_content_; }
     // The same for the last row alone.

@@ -11,9 +11,9 @@ base::json::value parsed_json(const std::string& text) {
     return base::json::value::parse(text).value_or(base::json::value());
 }
 
-weir_field_hiding step_in(std::string_view text) {
-    if (text.empty()) return WEIR_FIELD_CLEAR;
-    return text == "masks" ? WEIR_FIELD_MASKED : WEIR_FIELD_EXCLUDED;
+clear_value_remedy remedy_in(std::string_view text) {
+    if (text.empty()) return clear_value_remedy::none;
+    return text == "drop" ? clear_value_remedy::drop : clear_value_remedy::reset;
 }
 
 void read_schema_notes(const base::json::value& from, table_note& into) {
@@ -27,15 +27,10 @@ void read_schema_notes(const base::json::value& from, table_note& into) {
         into.lost_columns.insert(static_cast<std::int16_t>(number(each)));
     for (const auto& each : from["collated_columns"].items())
         into.collated_columns.insert(static_cast<std::int16_t>(number(each)));
-    for (const auto& each : from["absent_columns"].items())
-        into.absent_columns.emplace(each.string());
     for (const auto& [name, each] : from["hidden_columns"].members())
         into.hidden_columns[name] = {each["source"].is_true(), each["values"].is_true(),
-                                     step_in(each["step"].string())};
-    for (const auto& each : from["inputs"].items())
-        into.inputs.emplace(each.string());
-    for (const auto& [name, each] : from["written_columns"].members())
-        into.written_columns[name] = number(each);
+                                     remedy_in(each["remedy"].string())};
+    into.written = written_columns::from_json(from["written_columns"]);
     for (const auto& [name, each] : from["former_names"].members())
         into.former_names[name] = each.string();
     for (const auto& [name, each] : from["column_types"].members())
@@ -62,17 +57,14 @@ void write_schema_notes(const table_note& note, base::json::value& into) {
     if (!note.lost_columns.empty()) into.set("lost_columns", value::array_of(note.lost_columns));
     if (!note.collated_columns.empty())
         into.set("collated_columns", value::array_of(note.collated_columns));
-    if (!note.absent_columns.empty())
-        into.set("absent_columns", value::array_of(note.absent_columns));
     if (!note.removed.empty()) into.set("removed", note.removed);
     set_map("hidden_columns", note.hidden_columns, [](const hidden_column& each) {
         auto out = value::object({{"source", each.is_of_source}, {"values", each.has_values}});
-        if (each.step != WEIR_FIELD_CLEAR)
-            out.set("step", each.step == WEIR_FIELD_MASKED ? "masks" : "excludes");
+        if (each.remedy != clear_value_remedy::none)
+            out.set("remedy", each.remedy == clear_value_remedy::drop ? "drop" : "reset");
         return out;
     });
-    if (!note.inputs.empty()) into.set("inputs", value::array_of(note.inputs));
-    set_map("written_columns", note.written_columns, [](std::int64_t each) { return value(each); });
+    if (!note.written.empty()) into.set("written_columns", note.written.json());
     set_map("parts", note.parts, [](const known_part& each) {
         return value::object({{"oid", each.id}, {"checksum", each.checksum}});
     });
@@ -87,11 +79,13 @@ std::string clear_values_problem(const stored_table& feed, const table_note& not
                                  const sink_options& options) {
     const auto& table = feed.target;
     for (const auto& [name, each] : note.hidden_columns) {
-        const bool is_of_list = !each.is_of_source && each.step == WEIR_FIELD_CLEAR;
+        const bool is_of_list = !each.is_of_source && each.remedy == clear_value_remedy::none;
         if (!each.has_values || (is_of_list && options.writes(feed.topic, name))) continue;
         const auto text = std::string("column ").append(name) + " of table " + table.text() +
                           " is now hidden, but keeps its clear values; ";
-        if (each.step == WEIR_FIELD_MASKED) return text + "run `weir reset " + options.name + "`";
+        if (each.remedy == clear_value_remedy::reset)
+            return text + "run `weir reset " + options.name +
+                   "`. If its source hides it, first delete the topic and run `weir snapshot`";
         return text + "run: ALTER TABLE " + table.quoted() + " DROP COLUMN " +
                connection::identifier(name) + "; or, as in a partition, set them to null";
     }

@@ -5,13 +5,15 @@
 #include <set>
 
 #include "connectors/postgres/sink/other_writers.hpp"
+#include "connectors/postgres/sink/written_columns.hpp"
 
 namespace weir::connectors::postgres {
 
 struct hidden_column {
-    bool is_of_source = false;  // otherwise a field list or a step of the sink hides it
+    bool is_of_source = false;  // a definition hides it
     bool has_values = false;    // a scan has found one
-    weir_field_hiding step = WEIR_FIELD_CLEAR;
+    // From table_note::written. Without this and a definition, a field list hides the column.
+    clear_value_remedy remedy = clear_value_remedy::none;
 };
 
 // What the source's definition has said about one of its constraints or indexes.
@@ -59,12 +61,7 @@ struct table_note {
     bool awaits_load = false;        // the table has rows, but the feed has written none
     bool was_filled = false;         // the former rows are older than the sink's first load
     std::map<std::string, hidden_column> hidden_columns = {};  // that the sink wrote before
-    // Of rows without events: their topics before the sink's steps, and for each written column
-    // the number of those topics in which a step has hidden it all along.
-    std::set<std::string, std::less<>> inputs = {};
-    std::map<std::string, std::int64_t> written_columns = {};
-    // The columns that records without definitions no longer have: dropped, renamed or excluded.
-    std::set<std::string> absent_columns = {};
+    written_columns written = {};
     std::map<std::string, std::string> former_names = {};  // of columns, with their present ones
     std::map<std::string, std::string> column_types = {};  // see column_history.hpp
     // The target table's OID and attnums at the last definition.

@@ -494,11 +494,25 @@ void table_notes::note_redefined(noted_table& table, const table_outline& outlin
     }
 }
 
-table_notes::hidden_place table_notes::forget_hidden(table_note& note, hidden_place column) const {
-    std::erase_if(note.written_columns, [&](const auto& each) {
-        return options_.stored_name(each.first) == column->first;
-    });
-    return note.hidden_columns.erase(column);
+hiding_facts table_notes::facts_of(const noted_table& table) const {
+    // A step does not reach the columns of a change event.
+    const bool has_events = !table.stored.source.table.empty();
+    return {.step =
+                [this, has_events](auto topic, auto column) {
+                    return has_events ? WEIR_FIELD_CLEAR : host_.hiding_of(topic, column);
+                },
+            .may_exclude = [this](auto topic,
+                                  auto column) { return host_.may_exclude(topic, column); }};
+}
+
+table_notes::hidden_place table_notes::forget_hidden(noted_table& table,
+                                                     hidden_place column) const {
+    for (const auto& each : table.note.written.all()) {
+        if (options_.stored_name(each) == column->first)
+            table.note.written.note_empty(each, facts_of(table));
+    }
+    table.row_schemas.clear();
+    return table.note.hidden_columns.erase(column);
 }
 
 void table_notes::find_clear_values(noted_table& table) {
@@ -513,7 +527,7 @@ void table_notes::find_clear_values(noted_table& table) {
         const bool is_gone = rows ? rows->empty() : state == "42703" || state == "42P01";
         if (is_gone || (state != "55P03" && !std::exchange(each->second.has_values, true)))
             note_change(table);
-        each = is_gone ? forget_hidden(table.note, each) : std::next(each);
+        each = is_gone ? forget_hidden(table, each) : std::next(each);
     }
     table.scan_at_ms = began_ms + scan_pause_factor * (base::steady_ms() - began_ms);
 }
@@ -556,7 +570,8 @@ void table_notes::start_anew(noted_table& table) {
     note.former_before_xid = 0;
     outdate_left_tables(table);
     for (auto each = note.hidden_columns.begin(); each != note.hidden_columns.end();)
-        each = each->second.step == WEIR_FIELD_MASKED ? forget_hidden(note, each) : std::next(each);
+        each = each->second.remedy == clear_value_remedy::reset ? forget_hidden(table, each)
+                                                                : std::next(each);
     std::erase_if(note.skipped_columns,
                   [&](const auto& each) { return options_.writes(table.stored.topic, each); });
     note_change(table);

@@ -32,6 +32,8 @@ struct noted_table {
     std::int64_t scan_at_ms = 0;         // for former rows
     bool has_looked_for_stream = false;  // see table_notes::note_appended_view()
     bool may_begin_load = false;         // the feed has written nothing since its topic's beginning
+    // Of the last row of each input topic; see hidden_columns::note_row().
+    std::map<std::string, const weir_schema*, std::less<>> row_schemas = {};
 };
 
 // The topics that a cut lists.
@@ -89,6 +91,7 @@ class table_notes {
     // A load does not end this problem. `text` says what differs, and what to do before a reset.
     void note_difference(noted_table& table, const std::string& text);
     void forget_difference(noted_table& table, const std::string& text);
+    hiding_facts facts_of(const noted_table& table) const;
     // A row without its event has data::redefined_header.
     void note_redefined(noted_table& table, const table_outline& outline, std::string_view names,
                         std::int64_t record_ms);
@@ -123,7 +126,7 @@ class table_notes {
     void find_former_rows(noted_table& table);
     void forget_former_rows(noted_table& table);
     void set_flaw(noted_table& table, std::string flaw);
-    hidden_place forget_hidden(table_note& note, hidden_place column) const;
+    hidden_place forget_hidden(noted_table& table, hidden_place column) const;
     void find_clear_values(noted_table& table);
     void note_emptied(noted_table& table);
     database_result<void> store_changed();

@@ -74,6 +74,7 @@ database_result<void> table_set::find_notes(const std::set<std::string>& topics)
         for (auto& each : feeds_of(topic)) {
             if (auto found = find_note(each); !found) return found;
             if (!each.outline || !each.noted->is_copy || !each.noted->note.is_written) continue;
+            hidden_.note_outline(*each.noted, *each.outline);
             const auto written = as_configured(*each.outline, options_, topic);
             for (const auto& column : each.outline->columns) {
                 if (written.find(options_.stored_name(column.name)) == nullptr &&
@@ -440,10 +441,6 @@ database_result<row_mapping*> table_set::add_mapping(table_feed& feed, record_sh
     } else if (!value.is_absent()) {
         done = shape.schema == nullptr ? fit_untyped(feed, outline, record)
                                        : fit(feed, outline, record);
-        // The return to a known shape must get here too.
-        if (done && feed.noted->is_copy && shape.schema != nullptr &&
-            hidden_.note_columns(feed, outline, types.omitted))
-            feed.mappings.clear();
         auto definition = outline_json(outline);
         const bool is_readable = read_outline(*base::json::value::parse(definition)).has_value();
         if (done && is_readable && (shape.schema != nullptr || !feed.outline))

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/json/value.hpp"
+#include "base/text/lists.hpp"
 #include "connectors/postgres/source/events/record_names.hpp"
 #include "connectors/postgres/source/events/table_activity.hpp"
 
@@ -16,6 +17,7 @@ namespace {
 bool has_hidden(std::string_view hiding, const std::string& column, const std::string& topic) {
     if (!hiding.starts_with(column + '\n')) return false;
     const auto test = hiding.substr(column.size() + 1);
+    if (test.starts_with('?')) return false;
     if (test.size() <= 1) return true;
     if (topic.empty()) return false;
     const auto topics = base::java_regex::of_pattern(test.substr(1));
@@ -31,6 +33,9 @@ key_steps::key_steps(const source_settings& settings) {
         auto& added = steps_.emplace_back();
         for (const auto& column : each["hides"].items())
             added.hidden.emplace_back(column.string());
+        for (const auto& column : each["keeps"].items())
+            added.kept.emplace_back(column.string());
+        opens_events_ |= each["truncates"].is_true();
         added.key = each["key"].string();
         added.field = each["field"].string();
         added.omits = each["omits"].string();
@@ -44,6 +49,8 @@ key_steps::key_steps(const source_settings& settings) {
         added.outbox_column = each["outbox"].string();
         added.negates = each["negate"].is_true();
         added.pattern = each["topics"].string();
+        added.is_uncertain = each["conditional"].is_true() ||
+                             (!added.pattern.empty() && std::ranges::any_of(steps_, &step::routes));
         if (added.pattern.empty()) continue;
         if (auto made = base::java_regex::of_pattern(added.pattern))
             added.topics = std::move(*made);
@@ -62,7 +69,11 @@ std::vector<key_steps::applied_step> key_steps::steps_for(std::string_view topic
 }
 
 std::string key_steps::step::hiding(const std::string& column) const {
-    return column + (negates ? "\n!" : "\n=") + pattern;
+    return column + (is_uncertain ? "\n?" : "\n") + (negates ? "!" : "=") + pattern;
+}
+
+std::string key_steps::step::kept_list() const {
+    return "," + base::join(kept, ",");
 }
 
 key_steps::effects key_steps::of_topic(std::string_view topic) const {
@@ -91,6 +102,7 @@ std::vector<std::string> key_steps::hidings() const {
     for (const auto& each : steps_) {
         for (const auto& column : each.hidden)
             out.push_back(each.hiding(column));
+        if (!each.kept.empty()) out.push_back(each.hiding(each.kept_list()));
     }
     return out;
 }
@@ -102,19 +114,25 @@ bool key_steps::hides_more(const relation& table, const event_options& events,
     std::vector<std::string> names;
     for (const auto& each : table.columns)
         names.push_back(field_name_of(each.name, events));
+    // Otherwise a list of fields to keep names those of the event.
+    const bool has_rows = events.format == event_format::flat || opens_events_;
     // Reading an outbox again would repeat its events.
     const auto is_outbox = [&](const applied_step& each) {
         return std::ranges::count(names, each.of.outbox_column) > 0;
     };
     if (std::ranges::any_of(steps, is_outbox)) return false;
     for (const auto& each : steps) {
-        for (const auto& name : each.of.hidden) {
-            const auto covers = [&](const std::string& former) {
-                return former == each.of.hiding(name) ||
-                       has_hidden(former, name, each.follows_router ? "" : topic);
-            };
-            if (std::ranges::count(names, name) > 0 && std::ranges::none_of(earlier, covers))
-                return true;
+        const auto is_listed = [&](const std::string& item) {
+            return std::ranges::any_of(earlier, [&](const std::string& former) {
+                return former == each.of.hiding(item) ||
+                       has_hidden(former, item, each.follows_router ? "" : topic);
+            });
+        };
+        for (const auto& name : names) {
+            if (std::ranges::count(each.of.hidden, name) > 0 && !is_listed(name)) return true;
+            const bool is_left_out =
+                !each.of.kept.empty() && std::ranges::count(each.of.kept, name) == 0;
+            if (is_left_out && has_rows && !is_listed(each.of.kept_list())) return true;
         }
     }
     return false;

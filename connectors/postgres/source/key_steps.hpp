@@ -33,6 +33,7 @@ class key_steps {
         std::string field;
         std::string omits;
         std::vector<std::string> hidden;
+        std::vector<std::string> kept;
         std::string outbox_column;
         std::string pattern;
         std::optional<base::java_regex> topics;
@@ -40,8 +41,11 @@ class key_steps {
         bool routes = false;
         std::uint32_t skipped = 0;  // see operation_bit()
         bool fills_nulls = false;
+        // Its predicate is not decided by a table's own topic.
+        bool is_uncertain = false;
 
         std::string hiding(const std::string& column) const;
+        std::string kept_list() const;
     };
     struct applied_step {
         const step& of;
@@ -51,6 +55,7 @@ class key_steps {
     std::vector<applied_step> steps_for(std::string_view topic) const;
 
     std::vector<step> steps_;
+    bool opens_events_ = false;
 };
 
 }  // namespace weir::connectors::postgres

@@ -165,7 +165,7 @@ void postgres_source::begin_backfill() {
         note_unrepaired(name, needs_reset);
     if (!owed.keeps_clear_rows.empty())
         note_flaw("the earlier records of " + owed.keeps_clear_rows +
-                  ", which has no key, do not follow its new column rules");
+                  " do not follow its new column rules, and a back-fill would not replace them");
     std::erase_if(stored_.earlier.unrepaired,
                   [&](const auto& each) { return owed.whole.contains(each.first); });
     note_surveyed_names(owed.known);

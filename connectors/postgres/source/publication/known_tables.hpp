@@ -70,7 +70,7 @@ struct owed_tables {
     std::set<std::string> rewritten;
     // The tables that need a back-fill which `repairs` withholds; true: it would not be enough.
     std::map<std::string, bool> unrepaired;
-    // A table without a key whose column rules have changed. A back-fill would add rows.
+    // A table whose column rules have changed, and whose rows a back-fill would not replace.
     std::string keeps_clear_rows;
 };
 // `now` says when and by which filter `all` was listed; its tables are not used.

@@ -183,11 +183,11 @@ void add_option_drift(const table_facts& table, const table_shape& before,
     const bool lacks_key = table.of.key.empty() && context.uses_table_key;
     const bool would_add_rows = lacks_key && (!table.is_exact || context.has_new_step);
     drift->needs_read |= table.is_exact ? !would_add_rows : context.repairs_rules && keeps_key;
-    drift->keeps_clear_rows =
-        would_add_rows && (context.repairs_rules || context.has_new_step) && table.bytes > 0;
-    const bool needs_reset =
-        drift->keeps_clear_rows || (context.repairs_rules && table.key_rules != before.key_rules);
-    if (!drift->needs_read && !needs_reset)
+    // With plain keys, no record key shows that the rules of the key have changed.
+    const bool has_other_key = !table.is_exact && table.key_rules != before.key_rules;
+    drift->keeps_clear_rows = (would_add_rows || has_other_key) &&
+                              (context.repairs_rules || context.has_new_step) && table.bytes > 0;
+    if (!drift->needs_read && !drift->keeps_clear_rows)
         drift->cause += ". To read its rows again, run `weir snapshot`";
     if (has_other_rules && table.key_rules != before.key_rules)
         drift->changes_keys = drift->changes_key_values = true;
@@ -218,8 +218,12 @@ void note_event_options(const event_options& options, table_facts& table) {
         auto sum = with_name(is_captured ? 1 : 0, std::to_string(field.number));
         if (change != nullptr) sum = with_change(sum, *change);
         table.rules = short_checksum(table.rules * 131ULL + sum);
-        if (std::ranges::count(key, place) > 0 && !options.has_plain_keys)
-            table.key_rules = short_checksum(table.key_rules * 131ULL + sum);
+        if (std::ranges::count(key, place) == 0) continue;
+        if (options.has_plain_keys) {
+            sum = with_name(sum, "plain");
+            table.rules = short_checksum(table.rules * 131ULL + sum);
+        }
+        table.key_rules = short_checksum(table.key_rules * 131ULL + sum);
     }
 }
 

@@ -204,6 +204,8 @@ class surveyor {
         out_.listed.listed_at = now_.listed.listed_at;
         out_.listed.filter = short_digest(settings_.tables.text());
         out_.listed.rules = rules_checksum(settings_.events.columns);
+        if (settings_.events.has_plain_keys)
+            out_.listed.rules = std::max(out_.listed.rules ^ 2U, 1U);
         out_.listed.hidings = key_steps(settings_).hidings();
         out_.listed.publication = shape_of(out_.publication);
         out_.state = state_of(settings_, now_.listed);
