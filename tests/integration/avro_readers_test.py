@@ -373,12 +373,29 @@ def a_changed_default_gets_a_warning():
 
 
 def a_field_gets_its_former_name_back():
-    sink = component("sink", "undone", {"dsn": server.dsn(), "from": ["undone"]})
+    for topic in ("undone", "undone_later"):
+        sink = component("sink", topic, {"dsn": server.dsn(), "from": [topic]})
+        with RegistryWorker(sink) as worker:
+            for name, alias, text in ("xza", "yxb", "xyc"):
+                write_version(worker, topic, [{"name": name, "type": "string", "aliases": [alias]}],
+                              b"\2" + text.encode())
+                if topic == "undone_later":
+                    worker.stop()
+                    worker.start()
+            assert server.value(f"select array_agg(x order by x) from {topic}") == ["a", "b", "c"]
+
+
+def an_alias_does_not_overwrite_a_former_field():
+    sink = component("sink", "taken", {"dsn": server.dsn(), "from": ["taken"]})
+    first, second = ({"name": name, "type": "string"} for name in "ab")
     with RegistryWorker(sink) as worker:
-        for name, alias, text in ("xza", "yxb", "xyc"):
-            write_version(worker, "undone", [{"name": name, "type": "string", "aliases": [alias]}],
-                          b"\2" + text.encode())
-        assert server.value("select array_agg(x order by x) from undone") == ["a", "b", "c"]
+        write_version(worker, "taken", [first, second], b"\2a\2b")
+        write_version(worker, "taken", [first], b"\2c")
+        worker.stop()
+        worker.start()
+        write_version(worker, "taken", [second | {"aliases": ["a"]}], b"\2d")
+        worker.await_problem("lacks the values of its former name a")
+        assert server.value("select b from taken where a = 'a'") == "b"
 
 
 def stored_rows_follow_an_alias():
@@ -441,6 +458,7 @@ with Postgres() as server:
                                          stored_rows_follow_an_alias, types_are_remembered,
                                          a_table_of_the_user_that_parses_text_gets_a_warning,
                                          a_field_gets_its_former_name_back,
+                                         an_alias_does_not_overwrite_a_former_field,
                                          a_changed_default_gets_a_warning,
                                          an_alias_precedes_a_field_with_the_former_name,
                                          type_changes_are_followed_or_are_a_problem,

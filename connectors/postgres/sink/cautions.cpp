@@ -63,7 +63,8 @@ bool rounds(const target_column& column, std::string_view type) {
     return has_fraction && digits_of(type) > digits_of(column.base_type);
 }
 
-// The sink copies the values of a renamed Avro field only if its type stays and its name is free.
+// The sink copies the values of a renamed Avro field only if its type stays, its former name is
+// free, and its new one has no other values.
 const std::string* uncopied_alias(const outline_column& column, const outline_change& change,
                                   const target_table& table) {
     const auto index = table.index_of(column.name);
@@ -73,6 +74,7 @@ const std::string* uncopied_alias(const outline_column& column, const outline_ch
         const auto former = table.index_of(alias);
         if (!former || change.before.find(alias) == nullptr) continue;
         if (change.now.find(alias) != nullptr ||
+            (earlier != nullptr && earlier->successor != alias) ||
             table.columns[*former].declared_type != table.columns[*index].declared_type)
             return &alias;
     }

@@ -1,20 +1,43 @@
 #include "connectors/postgres/sink/column_history.hpp"
 
 namespace weir::connectors::postgres {
+namespace {
+
+void note_aliases(const outline_column& column, const outline_change& change,
+                  column_history& history) {
+    for (const auto& alias : column.aliases) {
+        if (change.before.find(alias) == nullptr || change.now.find(alias) != nullptr) continue;
+        for (auto& [former, successor] : history.successors) {
+            if (successor == alias) successor = column.name;
+        }
+        history.successors[alias] = column.name;
+    }
+}
+
+}  // namespace
 
 std::optional<table_outline> with_history(std::optional<table_outline> before,
                                           const table_outline& now, const column_history& history,
                                           const target_table& table) {
     const bool has_outline = before.has_value();
-    for (const auto& each : now.columns) {
-        const auto found = history.find(each.name);
-        if (found == history.end() || !table.index_of(each.name)) continue;
-        if (!before) before = table_outline{.key = now.key};
-        if (before->find(each.name) == nullptr)
-            before->columns.push_back(
-                {.name = each.name, .type = found->second, .is_absent = has_outline});
+    if (!has_outline) {
+        before = table_outline{.key = now.key};
+        for (const auto& each : table.columns) {
+            const auto found = history.types.find(each.name);
+            if (found != history.types.end() && !history.absent.contains(each.name))
+                before->columns.push_back({.name = each.name, .type = found->second});
+        }
     }
-    return before;
+    for (const auto& each : now.columns) {
+        const auto found = history.types.find(each.name);
+        if (found == history.types.end() || !table.index_of(each.name)) continue;
+        if (before->find(each.name) != nullptr) continue;
+        auto& added = before->columns.emplace_back(each.name, found->second);
+        added.is_absent = true;
+        if (history.successors.contains(each.name))
+            added.successor = history.successors.at(each.name);
+    }
+    return has_outline || !before->columns.empty() ? before : std::nullopt;
 }
 
 column_history next_history(column_history history, const outline_change& change,
@@ -22,14 +45,21 @@ column_history next_history(column_history history, const outline_change& change
     // The types of two formats are not comparable.
     if (change.before.is_exact != change.now.is_exact) return {};
     for (const auto& each : change.before.columns)
-        history[each.name] = each.type;
+        history.types[each.name] = each.type;
     for (const auto& each : change.now.columns) {
         if (stores_outline)
-            history.erase(each.name);
+            history.types.erase(each.name);
         else
-            history[each.name] = each.type;
+            history.types[each.name] = each.type;
+        note_aliases(each, change, history);
     }
-    std::erase_if(history, [&](const auto& each) { return !table.index_of(each.first); });
+    std::erase_if(history.types, [&](const auto& each) { return !table.index_of(each.first); });
+    history.absent.clear();
+    for (const auto& [name, type] : history.types) {
+        if (change.now.find(name) == nullptr) history.absent.insert(name);
+    }
+    std::erase_if(history.successors,
+                  [&](const auto& each) { return !history.absent.contains(each.first); });
     return history;
 }
 

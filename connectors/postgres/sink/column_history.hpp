@@ -1,14 +1,24 @@
-// column_history: the types that records last had for the columns of a table, where the feed's
-// outline does not show them: after a column has left the records, or after a restart. Pure.
+// column_history: what records last said about the columns of a table, where the feed's outline
+// does not show it: after a column has left the records, or after a restart. Pure.
 #pragma once
+
+#include <set>
 
 #include "connectors/postgres/sink/cautions.hpp"
 
 namespace weir::connectors::postgres {
 
-using column_history = std::map<std::string, std::string>;
+struct column_history {
+    std::map<std::string, std::string> types = {};
+    std::set<std::string> absent = {};  // of those, the ones that the last records lacked
+    // For each column that an alias has replaced, the one that has its values now.
+    std::map<std::string, std::string> successors = {};
 
-// Adds the columns of `now` that only the history knows. Nothing if no outline is known.
+    bool operator==(const column_history&) const = default;
+};
+
+// The last outline, with the columns of `now` that only the history knows.
+// Nothing if no outline is known.
 std::optional<table_outline> with_history(std::optional<table_outline> before,
                                           const table_outline& now, const column_history& history,
                                           const target_table& table);

@@ -253,7 +253,9 @@ class evolution_planner {
                 reset_column(each);
             else if (earlier != nullptr && (!earlier->has_type_of(each) || is_replaced()))
                 retype(*earlier, each);
-            if (earlier != nullptr && earlier->is_absent) copy_alias(each, in_.before);
+            // Any other alias would overwrite values that only this column has.
+            if (earlier != nullptr && std::ranges::count(each.aliases, earlier->successor) > 0)
+                copy_alias(each, in_.before);
             const bool is_key = std::ranges::count(in_.now.key, each.name) > 0;
             if (is_exact_ && earlier != nullptr && earlier->is_required && !each.is_required &&
                 !is_key)

@@ -34,7 +34,11 @@ void read_schema_notes(const base::json::value& from, table_note& into) {
     for (const auto& [name, each] : from["former_names"].members())
         into.former_names[name] = each.string();
     for (const auto& [name, each] : from["column_types"].members())
-        into.column_types[name] = each.string();
+        into.history.types[name] = each.string();
+    for (const auto& each : from["absent_columns"].items())
+        into.history.absent.emplace(each.string());
+    for (const auto& [name, each] : from["successors"].members())
+        into.history.successors[name] = each.string();
     into.target_id = number(from["target_oid"]);
     for (const auto& [name, each] : from["target_attnums"].members())
         into.target_numbers[name] = number(each);
@@ -69,7 +73,10 @@ void write_schema_notes(const table_note& note, base::json::value& into) {
         return value::object({{"oid", each.id}, {"checksum", each.checksum}});
     });
     set_map("former_names", note.former_names, [](const std::string& name) { return value(name); });
-    set_map("column_types", note.column_types, [](const std::string& type) { return value(type); });
+    const auto& history = note.history;
+    set_map("column_types", history.types, [](const std::string& type) { return value(type); });
+    if (!history.absent.empty()) into.set("absent_columns", value::array_of(history.absent));
+    set_map("successors", history.successors, [](const std::string& name) { return value(name); });
     if (note.target_id != 0) into.set("target_oid", note.target_id);
     set_map("target_attnums", note.target_numbers, [](std::int64_t each) { return value(each); });
     set_map("suspended", note.suspended, [](const std::string& sql) { return value(sql); });

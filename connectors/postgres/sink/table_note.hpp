@@ -4,6 +4,7 @@
 
 #include <set>
 
+#include "connectors/postgres/sink/column_history.hpp"
 #include "connectors/postgres/sink/other_writers.hpp"
 #include "connectors/postgres/sink/written_columns.hpp"
 
@@ -63,7 +64,7 @@ struct table_note {
     std::map<std::string, hidden_column> hidden_columns = {};  // that the sink wrote before
     written_columns written = {};
     std::map<std::string, std::string> former_names = {};  // of columns, with their present ones
-    std::map<std::string, std::string> column_types = {};  // see column_history.hpp
+    column_history history = {};
     // The target table's OID and attnums at the last definition.
     std::uint32_t target_id = 0;
     std::map<std::string, std::int64_t> target_numbers = {};

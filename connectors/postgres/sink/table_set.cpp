@@ -343,8 +343,7 @@ std::optional<table_outline> table_set::outline_before(const table_feed& feed,
     std::optional<table_outline> out;
     if (feed.outline) out = as_configured(*feed.outline, options_, feed.stored.topic);
     if (!feed.table->writer) return out;
-    return with_history(std::move(out), now, feed.noted->note.column_types,
-                        feed.table->writer->table());
+    return with_history(std::move(out), now, feed.noted->note.history, feed.table->writer->table());
 }
 
 void table_set::note_types(table_feed& feed, const outline_change& change) {
@@ -355,7 +354,7 @@ void table_set::note_types(table_feed& feed, const outline_change& change) {
         notes_.forget_difference(*feed.noted, each);
     for (const auto& each : roundings_of(change, stored, is_captured))
         notes_.note_difference(*feed.noted, each);
-    auto& history = feed.noted->note.column_types;
+    auto& history = feed.noted->note.history;
     auto next = next_history(history, change, stored, feed.has_events || change.now.is_view);
     if (next == history) return;
     history = std::move(next);
