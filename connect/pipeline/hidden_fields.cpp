@@ -18,8 +18,14 @@ bool flattens(const data::transform_step& step) {
     return step.type.ends_with("Flatten$Value");
 }
 
-bool opens_event(const data::transform_step& step) {
-    return may_unwrap(step) || flattens(step) || step.type.ends_with("ExtractField$Value");
+// Whether the step at this index may get the row of a change event, and not the event.
+bool sees_row(const component& of, std::size_t index) {
+    const auto extracts = [](const data::transform_step& step) {
+        return may_unwrap(step) || step.type.ends_with("ExtractField$Value");
+    };
+    const auto later = std::span(of.smt).subspan(index);
+    return std::ranges::none_of(later, extracts) &&
+           (std::ranges::none_of(later, flattens) || std::ranges::any_of(of.smt, extracts));
 }
 
 // Adds the names that these fields have before the component's steps.
@@ -68,8 +74,15 @@ weir_field_hiding hiding_by_steps(const component& of, const std::string& topic,
         const auto later = std::span(of.smt).subspan(index);
         if (std::ranges::any_of(later, [&](const auto& each) { return inserts(each, names); }))
             continue;
-        const bool sees_row = std::ranges::none_of(later, opens_event);
-        if (sees_row && !kept.empty() && !has_any(all_names, kept)) return WEIR_FIELD_EXCLUDED;
+        // Flatten gives the members of a kept field longer names.
+        const auto is_kept = [&](std::string_view field) {
+            return all_names.contains(field) || (std::ranges::any_of(later, flattens) &&
+                                                 std::ranges::any_of(all_names, [&](auto& each) {
+                                                     return each.starts_with(field);
+                                                 }));
+        };
+        if (!kept.empty() && sees_row(of, index) && std::ranges::none_of(kept, is_kept))
+            return WEIR_FIELD_EXCLUDED;
         if (!has_any(all_names, hidden_fields(step))) continue;
         if (!step.type.contains("MaskField") || !has_any(names, hidden_fields(step)))
             return WEIR_FIELD_EXCLUDED;
@@ -187,9 +200,8 @@ std::vector<std::string> hidden_columns(const component& source, const data::tra
 }
 
 std::vector<std::string> kept_columns(const component& source, std::size_t index) {
-    const auto steps = std::span(source.smt).subspan(index);
-    if (steps.front().type.ends_with("$Key") || std::ranges::any_of(steps, opens_event)) return {};
-    const auto fields = kept_fields(steps.front());
+    if (source.smt[index].type.ends_with("$Key") || !sees_row(source, index)) return {};
+    const auto fields = kept_fields(source.smt[index]);
     const auto names = with_input_names(source, {fields.begin(), fields.end()});
     return {names.begin(), names.end()};
 }

@@ -396,6 +396,18 @@ def an_alias_does_not_overwrite_a_former_field():
         write_version(worker, "taken", [second | {"aliases": ["a"]}], b"\2d")
         worker.await_problem("lacks the values of its former name a")
         assert server.value("select b from taken where a = 'a'") == "b"
+        write_version(worker, "taken", [first | {"aliases": ["b"]}], b"\2e")
+        worker.await_problem("lacks the values of its former name b")
+        assert server.value("select array_agg(a order by a) from taken") == ["a", "c", "e", None]
+
+
+def an_alias_fills_a_column_of_the_user():
+    server.sql("create table ready(a text, b text)")
+    options = {"dsn": server.dsn(), "from": ["ready"], "schema.evolution": "none"}
+    with RegistryWorker(component("sink", "ready", options)) as worker:
+        write_version(worker, "ready", [{"name": "a", "type": "string"}], b"\2a")
+        write_version(worker, "ready", [{"name": "b", "type": "string", "aliases": ["a"]}], b"\2b")
+        assert server.value("select array_agg(b order by b) from ready") == ["a", "b"]
 
 
 def stored_rows_follow_an_alias():
@@ -459,6 +471,7 @@ with Postgres() as server:
                                          a_table_of_the_user_that_parses_text_gets_a_warning,
                                          a_field_gets_its_former_name_back,
                                          an_alias_does_not_overwrite_a_former_field,
+                                         an_alias_fills_a_column_of_the_user,
                                          a_changed_default_gets_a_warning,
                                          an_alias_precedes_a_field_with_the_former_name,
                                          type_changes_are_followed_or_are_a_problem,

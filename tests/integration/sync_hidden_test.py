@@ -156,6 +156,32 @@ def a_mask_applies_to_one_of_two_merged_topics(sync):
 
 
 @full_scenario
+def a_column_that_another_table_writes_must_not_be_dropped(sync):
+    sync.source("""create table first(id int primary key, a text);
+        create table second(like first including all);
+        insert into first values (1, 'a'); insert into second values (2, 'a')""")
+    sync.start({"table": "items"}, PLAIN).expect("select a from items", "a", "a")
+    sync.reload(sync.components({"table": "items"}, PLAIN | {"columns.exclude": ["*.second.a"]}))
+    problem(sync, "copy", "keeps its clear values; run `weir reset")
+
+
+@full_scenario
+def exact_writes_an_excluded_column_again(sync):
+    start(sync, {}, PLAIN)
+    edit(sync, {}, PLAIN | EXCLUDED)
+    keeps_values(sync, "a")
+    edit(sync, {})
+    has_no_problem(sync)
+
+
+@full_scenario
+def a_mask_loses_its_predicate(sync):
+    start(sync, UPSERT | unwrap(MASK | {"predicate": {"type": "HasHeaderKey", "name": "x"}}))
+    edit(sync, UPSERT | unwrap(MASK))
+    problem(sync, "copy", "weir reset copy")
+
+
+@full_scenario
 def outboxes_do_not_exempt_other_tables(sync):
     routers = [{"type": "EventRouter", **only(each)} for each in (".*box1", ".*box2")]
     start(sync, UPSERT, PLAIN | {"smt": routers + unwrap()["smt"]})

@@ -1,20 +1,6 @@
 #include "connectors/postgres/sink/column_history.hpp"
 
 namespace weir::connectors::postgres {
-namespace {
-
-void note_aliases(const outline_column& column, const outline_change& change,
-                  column_history& history) {
-    for (const auto& alias : column.aliases) {
-        if (change.before.find(alias) == nullptr || change.now.find(alias) != nullptr) continue;
-        for (auto& [former, successor] : history.successors) {
-            if (successor == alias) successor = column.name;
-        }
-        history.successors[alias] = column.name;
-    }
-}
-
-}  // namespace
 
 std::optional<table_outline> with_history(std::optional<table_outline> before,
                                           const table_outline& now, const column_history& history,
@@ -40,6 +26,15 @@ std::optional<table_outline> with_history(std::optional<table_outline> before,
     return has_outline || !before->columns.empty() ? before : std::nullopt;
 }
 
+void note_copies(const std::map<std::string, std::string>& copied, column_history& history) {
+    for (const auto& [alias, column] : copied) {
+        for (auto& [former, successor] : history.successors) {
+            if (successor == alias) successor = column;
+        }
+        history.successors[alias] = column;
+    }
+}
+
 column_history next_history(column_history history, const outline_change& change,
                             const target_table& table, bool stores_outline) {
     // The types of two formats are not comparable.
@@ -51,7 +46,6 @@ column_history next_history(column_history history, const outline_change& change
             history.types.erase(each.name);
         else
             history.types[each.name] = each.type;
-        note_aliases(each, change, history);
     }
     std::erase_if(history.types, [&](const auto& each) { return !table.index_of(each.first); });
     history.absent.clear();

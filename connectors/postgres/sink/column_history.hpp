@@ -23,6 +23,9 @@ std::optional<table_outline> with_history(std::optional<table_outline> before,
                                           const table_outline& now, const column_history& history,
                                           const target_table& table);
 
+// See evolution_plan::copied_aliases. Precedes next_history().
+void note_copies(const std::map<std::string, std::string>& copied, column_history& history);
+
 // `stores_outline`: the sink stores the outline itself, so only former columns need an entry.
 column_history next_history(column_history history, const outline_change& change,
                             const target_table& table, bool stores_outline);

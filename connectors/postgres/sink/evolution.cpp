@@ -200,6 +200,8 @@ database_result<evolution_plan> evolve(target_database& database, evolution_inpu
     if (!plan.obstacle.empty()) return obstacle(plan.obstacle);
     for (const auto& each : plan.warnings)
         host.warn(each);
+    for (const auto& each : plan.updates)
+        plan.steps.push_back({{each}});
     if (plan.steps.empty()) return plan;
     if (input.table == nullptr) {
         done = database.create_schema(input.name.schema);

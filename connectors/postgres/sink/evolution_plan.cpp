@@ -245,6 +245,7 @@ class evolution_planner {
         }
         for (const auto& each : in_.now.columns) {
             const auto* earlier = counterpart(each, in_.before);
+            const bool was_stored = stored(each.name) != nullptr;
             if (stored(each.name) == nullptr && earlier != nullptr && !is_partition_)
                 report_lost(each);
             else if (stored(each.name) == nullptr)
@@ -253,9 +254,7 @@ class evolution_planner {
                 reset_column(each);
             else if (earlier != nullptr && (!earlier->has_type_of(each) || is_replaced()))
                 retype(*earlier, each);
-            // Any other alias would overwrite values that only this column has.
-            if (earlier != nullptr && std::ranges::count(each.aliases, earlier->successor) > 0)
-                copy_alias(each, in_.before);
+            if (was_stored && in_.before != nullptr) fill_from_alias(each, earlier);
             const bool is_key = std::ranges::count(in_.now.key, each.name) > 0;
             if (is_exact_ && earlier != nullptr && earlier->is_required && !each.is_required &&
                 !is_key)
@@ -507,13 +506,26 @@ class evolution_planner {
 
     void add_with_aliases(const outline_column& column) {
         add_column(column);
-        copy_alias(column, nullptr);
+        if (const auto sql = copy_alias(column, nullptr); !sql.empty()) add(sql);
+    }
+
+    // For a column that the table has, but that the last records lacked.
+    void fill_from_alias(const outline_column& column, const outline_column* earlier) {
+        // Any other alias would overwrite values that only this column has.
+        if (earlier != nullptr && std::ranges::count(column.aliases, earlier->successor) == 0)
+            return;
+        // Another task may have added the column, and written it since.
+        if (earlier == nullptr && !in_.is_only_task) return;
+        const auto sql = copy_alias(column, in_.before);
+        if (sql.empty()) return;
+        out_.updates.push_back(
+            earlier != nullptr ? sql : sql + " WHERE " + quote(column.name) + " IS NULL");
     }
 
     // Older records are read under the new name of a field, so older rows get it too. The former
     // column stays, because another topic may still write it.
-    // If `last` is set, only the columns in that outline are copied from.
-    void copy_alias(const outline_column& column, const table_outline* last) {
+    // If `last` is set, only the columns in that outline are copied from. Returns the SQL, if any.
+    std::string copy_alias(const outline_column& column, const table_outline* last) {
         // Columns are added at the end, so the last one has the values of the others.
         const target_column* former = nullptr;
         for (const auto& each : columns_) {
@@ -521,13 +533,11 @@ class evolution_planner {
                 (last == nullptr || last->find(each.name)))
                 former = &each;
         }
-        if (former == nullptr) return;
-        const auto type = in_.type_of(column);
         // Other types need Avro's own conversion; see roundings_of().
-        if (former->declared_type != type) return;
-        add("UPDATE " + in_.table->reference + " SET " + quote(column.name) + " = " +
-            quote(former->name));
-        copied_.push_back(former->name);
+        if (former == nullptr || former->declared_type != in_.type_of(column)) return {};
+        out_.copied_aliases[former->name] = column.name;
+        return "UPDATE " + in_.table->reference + " SET " + quote(column.name) + " = " +
+               quote(former->name);
     }
 
     // A new column whose name the target has already, perhaps with the values of a dropped one.
@@ -629,7 +639,7 @@ class evolution_planner {
             if (in_.now.find(each.name) != nullptr || stored(each.name) == nullptr) continue;
             const bool is_key = std::ranges::count(in_.before->key, each.name) > 0;
             if (!is_key) allow_null(each.name);
-            if (std::ranges::count(copied_, each.name) > 0) continue;
+            if (out_.copied_aliases.contains(each.name)) continue;
             if (in_.now.is_view)
                 out_.warnings.push_back(described(each) +
                                         " is no longer in the view and keeps its values; run: " +
@@ -653,7 +663,6 @@ class evolution_planner {
     bool keeps_former_rows_ = false;
     bool is_exact_;                       // both outlines are
     std::vector<target_column> columns_;  // as the steps so far leave them
-    std::vector<std::string> copied_;     // into the columns that have their names as aliases
     evolution_plan out_;
 };
 

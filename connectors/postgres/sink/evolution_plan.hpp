@@ -33,6 +33,9 @@ struct evolution_plan {
     std::vector<shared_column_change> shared_changes;
     // Renamed by the user, while another column took the values under the former name.
     std::vector<std::string> displaced_columns;
+    // The columns whose values an alias gives to another one, each with the name of that one.
+    std::map<std::string, std::string> copied_aliases;
+    std::vector<std::string> updates;  // they follow the steps, and every mode allows them
 };
 
 // What happens if events without a definition have a key that the table has no constraint on.
@@ -58,6 +61,7 @@ struct evolution_input {
     bool has_events = false;
     bool keeps_history = false;         // see sink_options
     bool has_only_source_rows = false;  // so the source's next read of the table replaces them all
+    bool is_only_task = true;
     std::map<std::string, std::int64_t> former_numbers = {};  // of the table's columns, at `before`
     // Is called with a step that the server has refused, and may attempt it again.
     std::function<database_result<void>(const database_error&, const evolution_attempt&)> force =

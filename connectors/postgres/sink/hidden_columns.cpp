@@ -32,7 +32,9 @@ void note_renames(const outline_change& change, table_note& note) {
 
 void hidden_columns::follow_column(noted_table& table, const std::string& name) {
     auto& columns = table.note.hidden_columns;
-    const auto remedy = table.note.written.remedy_for(name, notes_.facts_of(table));
+    auto remedy = table.note.written.remedy_for(name, notes_.facts_of(table));
+    if (remedy == clear_value_remedy::drop && notes_.shares_column(table, name))
+        remedy = clear_value_remedy::reset;
     const auto stored = options_.stored_name(name);
     if (remedy == clear_value_remedy::none && !columns.contains(stored)) return;
     auto& column = columns[stored];
@@ -56,6 +58,11 @@ void hidden_columns::follow_options(noted_table& table) {
 void hidden_columns::note_definition(table_set& tables, table_feed& feed,
                                      const table_outline& now) {
     auto& note = feed.noted->note;
+    // From now on, definitions say what is hidden.
+    note.written = {};
+    feed.noted->row_schemas.clear();
+    for (auto& [name, each] : note.hidden_columns)
+        each.is_of_source |= std::exchange(each.remedy, {}) != clear_value_remedy::none;
     for (const auto& each : now.columns) {
         const auto found = note.hidden_columns.find(options_.stored_name(each.name));
         if (found != note.hidden_columns.end() && found->second.is_of_source)

@@ -494,6 +494,13 @@ void table_notes::note_redefined(noted_table& table, const table_outline& outlin
     }
 }
 
+bool table_notes::shares_column(const noted_table& table, const std::string& name) const {
+    return std::ranges::any_of(std::views::values(tables_), [&](const noted_table& other) {
+        return &other != &table && !other.has_left && other.stored.target == table.stored.target &&
+               other.note.written.has(name);
+    });
+}
+
 hiding_facts table_notes::facts_of(const noted_table& table) const {
     // A step does not reach the columns of a change event.
     const bool has_events = !table.stored.source.table.empty();

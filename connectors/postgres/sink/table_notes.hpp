@@ -91,6 +91,8 @@ class table_notes {
     // A load does not end this problem. `text` says what differs, and what to do before a reset.
     void note_difference(noted_table& table, const std::string& text);
     void forget_difference(noted_table& table, const std::string& text);
+    // Whether the last rows of another feed of its table had the column.
+    bool shares_column(const noted_table& table, const std::string& name) const;
     hiding_facts facts_of(const noted_table& table) const;
     // A row without its event has data::redefined_header.
     void note_redefined(noted_table& table, const table_outline& outline, std::string_view names,

@@ -315,6 +315,7 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
          .keeps_history = options_.keeps_history(),
          .has_only_source_rows =
              options_.truncates && options_.deletes && !options_.keeps_history() && is_only_writer,
+         .is_only_task = options_.is_only_task,
          .former_numbers = is_same_table ? note.target_numbers : decltype(note.target_numbers)(),
          .force = std::bind_front(on_refusal_, std::ref(feed))},
         host_);
@@ -332,7 +333,7 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
         table.has_deleted |= now.is_exact;  // a step may have emptied it
         if (auto loaded = reload(table); !loaded) return loaded;
     }
-    if (table.writer && !is_shared(feed)) note_types(feed, {before, now});
+    if (table.writer && !is_shared(feed)) note_types(feed, {before, now}, *plan);
     return {};
 }
 
@@ -343,10 +344,17 @@ std::optional<table_outline> table_set::outline_before(const table_feed& feed,
     std::optional<table_outline> out;
     if (feed.outline) out = as_configured(*feed.outline, options_, feed.stored.topic);
     if (!feed.table->writer) return out;
-    return with_history(std::move(out), now, feed.noted->note.history, feed.table->writer->table());
+    out = with_history(std::move(out), now, feed.noted->note.history, feed.table->writer->table());
+    // The history has the columns from before an edit of a field list.
+    const auto is_left_out = [&](const outline_column& each) {
+        return now.find(each.name) == nullptr && !options_.writes(feed.stored.topic, each.name);
+    };
+    if (out && !feed.outline) std::erase_if(out->columns, is_left_out);
+    return out;
 }
 
-void table_set::note_types(table_feed& feed, const outline_change& change) {
+void table_set::note_types(table_feed& feed, const outline_change& change,
+                           const evolution_plan& plan) {
     const auto& stored = feed.table->writer->table();
     const bool is_captured = feed.has_events || feed.noted->is_copy;
     // The problem ends if the change of the type is undone.
@@ -355,7 +363,9 @@ void table_set::note_types(table_feed& feed, const outline_change& change) {
     for (const auto& each : roundings_of(change, stored, is_captured))
         notes_.note_difference(*feed.noted, each);
     auto& history = feed.noted->note.history;
-    auto next = next_history(history, change, stored, feed.has_events || change.now.is_view);
+    auto next = history;
+    note_copies(plan.copied_aliases, next);
+    next = next_history(std::move(next), change, stored, feed.has_events || change.now.is_view);
     if (next == history) return;
     history = std::move(next);
     notes_.note_change(*feed.noted);

@@ -1,5 +1,7 @@
 #include "connectors/postgres/sink/written_columns.hpp"
 
+#include <algorithm>
+
 namespace weir::connectors::postgres {
 
 written_columns::names written_columns::note_row(const std::string& topic,
@@ -73,6 +75,14 @@ clear_value_remedy written_columns::remedy_for(const std::string& column,
     }
     if (!has_clear_values) return clear_value_remedy::none;
     return is_written ? clear_value_remedy::reset : clear_value_remedy::drop;
+}
+
+bool written_columns::has(const std::string& column) const {
+    return std::ranges::any_of(topics_, [&](const auto& each) {
+        const auto found = each.second.find(column);
+        return found != each.second.end() &&
+               (found->second == state::clear || found->second == state::hidden);
+    });
 }
 
 written_columns::names written_columns::all() const {

@@ -36,6 +36,8 @@ class written_columns {
     void note_empty(const std::string& column, const hiding_facts& facts);
 
     clear_value_remedy remedy_for(const std::string& column, const hiding_facts& facts) const;
+    // Whether the last rows of any topic had the column.
+    bool has(const std::string& column) const;
     names all() const;
     bool empty() const { return topics_.empty(); }
 

@@ -61,6 +61,16 @@ TEST(hiding_of, spares_a_field_that_a_later_step_inserts) {
     EXPECT_EQ(hiding_of(copy({insert, replace("include", "b")}), field("a")), WEIR_FIELD_EXCLUDED);
 }
 
+TEST(hiding_of, knows_whether_a_list_before_flatten_names_columns) {
+    const data::transform_step flatten = {.type = "Flatten$Value"};
+    const auto of_rows =
+        copy({{.type = "ExtractNewRecordState"}, replace("include", "b"), flatten});
+    EXPECT_EQ(hiding_of(of_rows, field("a")), WEIR_FIELD_EXCLUDED);
+    EXPECT_EQ(hiding_of(of_rows, field("b.x")), WEIR_FIELD_CLEAR);
+    const auto of_events = copy({replace("include", "after"), flatten});
+    EXPECT_EQ(hiding_of(of_events, field("after.a")), WEIR_FIELD_CLEAR);
+}
+
 TEST(hiding_of, follows_a_mask_through_a_rename) {
     const auto mask = [](const std::string& name) {
         return data::transform_step{.type = "MaskField$Value", .options = {{"fields", name}}};
