@@ -214,9 +214,12 @@ class evolution_planner {
 
     void require_columns() {
         std::vector<std::string> additions;
+        columns_ = in_.table->columns;
         for (const auto& each : in_.now.columns) {
             if (!in_.table->index_of(each.name))
                 additions.push_back("ADD COLUMN " + declaration(each));
+            else if (in_.before != nullptr && in_.table->is_table)
+                fill_from_alias(each, counterpart(each, in_.before));
         }
         if (additions.empty()) return;
         out_.obstacle = "table " + in_.name.text() +
