@@ -401,6 +401,16 @@ def an_alias_does_not_overwrite_a_former_field():
         assert server.value("select array_agg(a order by a) from taken") == ["a", "c", "e", None]
 
 
+def bytes_without_a_schema_id_are_no_row():
+    for topic, value in (("unframed", b"\2a"), ("cut", b"\0\0\0"), ("blank", b"")):
+        sink = component("sink", topic, {"dsn": server.dsn(), "from": [topic]})
+        with RegistryWorker(sink) as worker:
+            write_version(worker, topic, [{"name": "a", "type": "string"}], b"\2a")
+            produce(worker.address, {topic: [value]})
+            worker.await_problem("no converter has decoded it")
+            assert server.value(f"select count(*) from {topic}") == 1
+
+
 def an_alias_fills_a_column_of_the_user():
     server.sql("create table ready(a text, b text)")
     options = {"dsn": server.dsn(), "from": ["ready"], "schema.evolution": "none"}
@@ -472,6 +482,7 @@ with Postgres() as server:
                                          a_field_gets_its_former_name_back,
                                          an_alias_does_not_overwrite_a_former_field,
                                          an_alias_fills_a_column_of_the_user,
+                                         bytes_without_a_schema_id_are_no_row,
                                          a_changed_default_gets_a_warning,
                                          an_alias_precedes_a_field_with_the_former_name,
                                          type_changes_are_followed_or_are_a_problem,
