@@ -2,6 +2,7 @@
 // constraint that is in the way. It changes nothing in the target.
 #include <algorithm>
 
+#include "base/text/glob.hpp"
 #include "connectors/postgres/database/confined_dsn.hpp"
 #include "connectors/postgres/database/failure.hpp"
 #include "connectors/postgres/sink/cautions.hpp"
@@ -112,12 +113,14 @@ class target_check {
     // The columns of other topics are not known before their records are read.
     void check_other(const std::string& topic) {
         const bool is_pattern = topic.find_first_of("*?^") != topic.npos;
-        if (std::ranges::count(topics_, topic) > 0 || (is_pattern && !topics_.empty())) return;
+        const auto is_matched = [&](const auto& each) { return base::glob_matches(topic, each); };
+        if (std::ranges::any_of(topics_, is_matched)) return;
         const auto has_prefix = [&](const auto& each) { return topic.starts_with(each); };
-        if (!is_pattern && std::ranges::any_of(prefixes_, has_prefix))
+        if ((!is_pattern || !topics_.empty()) && std::ranges::any_of(prefixes_, has_prefix))
             into_.warn("from", topic +
                                    " has the prefix of a source, but is the topic of no table "
                                    "that it captures");
+        if (is_pattern && !topics_.empty()) return;
         knows_all_fields_ = false;
         const auto name = options_.target_of({topic});
         if (!is_pattern || name == options_.table) check_table(name, nullptr);
