@@ -182,6 +182,31 @@ def a_mask_loses_its_predicate(sync):
 
 
 @full_scenario
+def an_item_of_a_field_list_misses(sync):
+    sync.source("""create table users(id int primary key, email text, ssn text)
+            partition by hash (id);
+        create table part partition of users for values with (modulus 1, remainder 0);
+        insert into users values (1, 'clear', 'clear')""")
+    wrong = {"typo": ("field.exclude.list", "emial"), "table": ("field.include.list", "part:email"),
+             "parent": ("field.exclude.list", "shop.public.users:ssn")}
+    sync.start({"field.exclude.list": ["email", "later"]}, more="".join(
+        sync.sink(name, {"table": name + ".{table}", option: [item]})
+        for name, (option, item) in wrong.items()))
+    sync.expect("select ssn from users", "clear")
+    for name, (option, item) in wrong.items():
+        problem(sync, name, f"{option} has {item}")
+        assert not sync.target.columns(f'"{name}".part')
+
+
+@full_scenario
+def check_names_a_misspelt_pattern(sync):
+    sync.source("create table items(id int primary key)")
+    pipeline = sync.components({"from": ["shop.public.i*", "shop.pubilc.o*"]})
+    _, text = sync.check(pipeline, "--connect")
+    assert "shop.pubilc.o* has the prefix" in text and "public.i* has" not in text, text
+
+
+@full_scenario
 def outboxes_do_not_exempt_other_tables(sync):
     routers = [{"type": "EventRouter", **only(each)} for each in (".*box1", ".*box2")]
     start(sync, UPSERT, PLAIN | {"smt": routers + unwrap()["smt"]})

@@ -6,6 +6,7 @@
 #include "connect/data/reload_headers.hpp"
 #include "connectors/postgres/sink/column_history.hpp"
 #include "connectors/postgres/sink/evolution.hpp"
+#include "connectors/postgres/sink/field_lists.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -265,14 +266,22 @@ key_change table_set::key_change_for(const table_feed& feed, const weir_record& 
                                                   : key_change::keeps_rows;
 }
 
+// Why the records of this outline would reveal a column that a field list should leave out.
+std::string table_set::find_exposure(const table_feed& feed, const table_outline& outline) const {
+    const auto& topic = feed.stored.topic;
+    auto out = feed.outline ? exposure_of({*feed.outline, outline}, options_, topic) : "";
+    if (!out.empty() || options_.began_earlier) return out;
+    out = find_misplaced_item(outline, options_, topic);
+    const bool is_first = out.empty() && !feed.noted->note.is_written && !feed.outline;
+    return is_first ? find_misspelt_exclusion(outline, options_, topic) : out;
+}
+
 database_result<void> table_set::fit(table_feed& feed, const table_outline& outline,
                                      const weir_record& record) {
     auto& table = *feed.table;
     const auto now = as_configured(outline, options_, feed.stored.topic);
     if (auto valid = check_names(now); !valid) return valid;
-    const auto exposure =
-        feed.outline ? exposure_of({*feed.outline, outline}, options_, feed.stored.topic) : "";
-    if (!exposure.empty()) return obstacle(exposure);
+    if (auto exposure = find_exposure(feed, outline); !exposure.empty()) return obstacle(exposure);
     const auto parent = table.writer ? std::optional<target_table>() : parent_for(outline);
     if (!parent) return std::unexpected(parent.error());
     if (auto flushed = flush(table); !flushed) return flushed;

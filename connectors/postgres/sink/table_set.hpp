@@ -124,6 +124,7 @@ class table_set {
     void forget_unsure_defaults(table_feed& feed, table_outline& outline);
     std::optional<table_outline> outline_before(const table_feed& feed,
                                                 const table_outline& now) const;
+    std::string find_exposure(const table_feed& feed, const table_outline& outline) const;
     void note_types(table_feed& feed, const outline_change& change, const evolution_plan& plan);
     database_result<void> fit(table_feed& feed, const table_outline& outline,
                               const weir_record& record);

@@ -1,0 +1,17 @@
+// field_lists: finds an item of field.exclude.list or field.include.list that misses the column or
+// the topic that it is meant for, so that the sink would write what it should leave out. Pure.
+#pragma once
+
+#include "connectors/postgres/sink/outline.hpp"
+
+namespace weir::connectors::postgres {
+
+// Why the sink must not write the topic's first row; empty if it may.
+std::string find_misspelt_exclusion(const table_outline& outline, const sink_options& options,
+                                    const std::string& topic);
+
+// The same for any row, if an item has the name of the table, or the topic of its parent.
+std::string find_misplaced_item(const table_outline& outline, const sink_options& options,
+                                const std::string& topic);
+
+}  // namespace weir::connectors::postgres
