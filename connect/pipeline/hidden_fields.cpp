@@ -76,10 +76,12 @@ weir_field_hiding hiding_by_steps(const component& of, const std::string& topic,
             continue;
         // Flatten gives the members of a kept field longer names.
         const auto is_kept = [&](std::string_view field) {
+            const auto is_member = [&](const std::string& each) {
+                return each.size() > field.size() && each.starts_with(field) &&
+                       std::string_view("._").contains(each[field.size()]);
+            };
             return all_names.contains(field) || (std::ranges::any_of(later, flattens) &&
-                                                 std::ranges::any_of(all_names, [&](auto& each) {
-                                                     return each.starts_with(field);
-                                                 }));
+                                                 std::ranges::any_of(all_names, is_member));
         };
         if (!kept.empty() && sees_row(of, index) && std::ranges::none_of(kept, is_kept))
             return WEIR_FIELD_EXCLUDED;

@@ -412,7 +412,7 @@ def bytes_without_a_schema_id_are_no_row():
 
 
 def an_alias_fills_a_column_of_the_user():
-    server.sql("create table ready(a text, b text)")
+    server.sql("create table ready(a varchar(9), b varchar(9) not null default '')")
     options = {"dsn": server.dsn(), "from": ["ready"], "schema.evolution": "none"}
     with RegistryWorker(component("sink", "ready", options)) as worker:
         write_version(worker, "ready", [{"name": "a", "type": "string"}], b"\2a")

@@ -188,6 +188,7 @@ def an_item_of_a_field_list_misses(sync):
         create table part partition of users for values with (modulus 1, remainder 0);
         insert into users values (1, 'clear', 'clear')""")
     wrong = {"typo": ("field.exclude.list", "emial"), "table": ("field.include.list", "part:email"),
+             "bare": ("field.include.list", "public.users:email"),
              "parent": ("field.exclude.list", "shop.public.users:ssn")}
     sync.start({"field.exclude.list": ["email", "later"]}, more="".join(
         sync.sink(name, {"table": name + ".{table}", option: [item]})

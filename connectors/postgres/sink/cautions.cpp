@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <ranges>
 
 #include "base/text/lists.hpp"
 #include "base/text/numbers.hpp"
@@ -61,24 +62,6 @@ bool rounds(const target_column& column, std::string_view type) {
     const bool has_fraction = is_decimal || type == "real" || type == "double precision" ||
                               type.starts_with("time") || type.starts_with("interval");
     return has_fraction && digits_of(type) > digits_of(column.base_type);
-}
-
-// The sink copies the values of a renamed Avro field only if its type stays, its former name is
-// free, and its new one has no other values.
-const std::string* uncopied_alias(const outline_column& column, const outline_change& change,
-                                  const target_table& table) {
-    const auto index = table.index_of(column.name);
-    const auto* earlier = change.before.find(column.name);
-    if (!index || (earlier != nullptr && !earlier->is_absent)) return nullptr;
-    for (const auto& alias : column.aliases) {
-        const auto former = table.index_of(alias);
-        if (!former || change.before.find(alias) == nullptr) continue;
-        if (change.now.find(alias) != nullptr ||
-            (earlier != nullptr && earlier->successor != alias) ||
-            table.columns[*former].declared_type != table.columns[*index].declared_type)
-            return &alias;
-    }
-    return nullptr;
 }
 
 bool is_hashed_by_parent(const table_outline& outline, const std::string& column) {
@@ -212,6 +195,25 @@ std::string exposure_of(const outline_change& change, const sink_options& option
     return {};
 }
 
+std::vector<std::string> uncopied_aliases_of(const outline_change& change,
+                                             const target_table& table,
+                                             const std::map<std::string, std::string>& copied) {
+    std::vector<std::string> out;
+    for (const auto& each : change.now.columns) {
+        const auto* earlier = change.before.find(each.name);
+        if (!table.index_of(each.name) || (earlier != nullptr && !earlier->is_absent)) continue;
+        if (std::ranges::count(std::views::values(copied), each.name) > 0) continue;
+        const auto alias = std::ranges::find_if(each.aliases, [&](const std::string& name) {
+            return table.index_of(name) && change.before.find(name) != nullptr;
+        });
+        if (alias == each.aliases.end()) continue;
+        out.push_back("column " + each.name + " of table " + table.name.text() +
+                      " lacks the values of its former name " + *alias +
+                      "; make sure that the topic still has all records, ");
+    }
+    return out;
+}
+
 std::vector<std::string> roundings_of(const outline_change& change, const target_table& table,
                                       bool is_captured) {
     std::vector<std::string> out;
@@ -220,10 +222,6 @@ std::vector<std::string> roundings_of(const outline_change& change, const target
     for (const auto& each : change.now.columns) {
         const auto* earlier = change.before.find(each.name);
         const auto index = table.index_of(each.name);
-        if (const auto* alias = uncopied_alias(each, change, table))
-            out.push_back("column " + each.name + " of table " + table.name.text() +
-                          " lacks the values of its former name " + *alias +
-                          "; make sure that the topic still has all records, ");
         if (earlier == nullptr || earlier->has_type_of(each) || !index) continue;
         const auto& column = table.columns[*index];
         const bool parses_text =

@@ -509,38 +509,48 @@ class evolution_planner {
 
     void add_with_aliases(const outline_column& column) {
         add_column(column);
-        if (const auto sql = copy_alias(column, nullptr); !sql.empty()) add(sql);
+        const auto* former = alias_of(column, nullptr);
+        if (former != nullptr && former->declared_type == in_.type_of(column))
+            add(copy_alias(*former, column));
     }
 
     // For a column that the table has, but that the last records lacked.
     void fill_from_alias(const outline_column& column, const outline_column* earlier) {
+        const auto* former = alias_of(column, in_.before);
+        // Another writer may have filled the column already.
+        if (former == nullptr || !in_.is_only_feed || !in_.table->missing_grants.empty()) return;
+        const auto& existing = *stored(column.name);
+        if (existing.declared_type != former->declared_type || existing.is_generated) return;
+        const auto* last = in_.before->find(former->name);
+        if (last->type != column.type) return;
         // Any other alias would overwrite values that only this column has.
-        if (earlier != nullptr && std::ranges::count(column.aliases, earlier->successor) == 0)
-            return;
-        // Another task may have added the column, and written it since.
-        if (earlier == nullptr && !in_.is_only_task) return;
-        const auto sql = copy_alias(column, in_.before);
-        if (sql.empty()) return;
+        if (earlier != nullptr && earlier->successor != former->name) return;
+        const bool keeps_default = earlier == nullptr || existing.is_required;
         out_.updates.push_back(
-            earlier != nullptr ? sql : sql + " WHERE " + quote(column.name) + " IS NULL");
+            copy_alias(*former, column) +
+            (keeps_default ? " WHERE " + quote(former->name) + " IS NOT NULL" : ""));
     }
 
-    // Older records are read under the new name of a field, so older rows get it too. The former
-    // column stays, because another topic may still write it.
-    // If `last` is set, only the columns in that outline are copied from. Returns the SQL, if any.
-    std::string copy_alias(const outline_column& column, const table_outline* last) {
+    // The column with the values of a renamed field; null if there is none. If `last` is set, it
+    // must be in that outline.
+    const target_column* alias_of(const outline_column& column, const table_outline* last) const {
         // Columns are added at the end, so the last one has the values of the others.
-        const target_column* former = nullptr;
+        const target_column* out = nullptr;
         for (const auto& each : columns_) {
             if (std::ranges::count(column.aliases, each.name) > 0 && !in_.now.find(each.name) &&
                 (last == nullptr || last->find(each.name)))
-                former = &each;
+                out = &each;
         }
-        // Other types need Avro's own conversion; see roundings_of().
-        if (former == nullptr || former->declared_type != in_.type_of(column)) return {};
-        out_.copied_aliases[former->name] = column.name;
+        return out;
+    }
+
+    // Older records are read under the new name of a field, so older rows get it too. The former
+    // column stays, because another topic may still write it. Another type needs Avro's own
+    // conversion, and is left to uncopied_aliases_of().
+    std::string copy_alias(const target_column& former, const outline_column& column) {
+        out_.copied_aliases[former.name] = column.name;
         return "UPDATE " + in_.table->reference + " SET " + quote(column.name) + " = " +
-               quote(former->name);
+               quote(former.name);
     }
 
     // A new column whose name the target has already, perhaps with the values of a dropped one.

@@ -61,7 +61,7 @@ struct evolution_input {
     bool has_events = false;
     bool keeps_history = false;         // see sink_options
     bool has_only_source_rows = false;  // so the source's next read of the table replaces them all
-    bool is_only_task = true;
+    bool is_only_feed = true;           // no other task or topic of the sink writes the table
     std::map<std::string, std::int64_t> former_numbers = {};  // of the table's columns, at `before`
     // Is called with a step that the server has refused, and may attempt it again.
     std::function<database_result<void>(const database_error&, const evolution_attempt&)> force =

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/text/glob.hpp"
 #include "base/text/nearest_name.hpp"
 
 namespace weir::connectors::postgres {
@@ -19,9 +18,14 @@ list_item split_item(const std::string& item) {
     return {.topic = item.substr(0, colon), .column = item.substr(colon + 1)};
 }
 
-bool is_topic_of_parent(const table_outline& outline, const std::string& topic) {
+// Whether `name` is that of a partitioned table above the topic's, or the topic that it would have.
+bool names_parent(const table_outline& outline, const std::string& name, const std::string& topic) {
     return outline.parents && std::ranges::any_of(*outline.parents, [&](const auto& each) {
-               return !each.partitioning.empty() && topic.ends_with("." + each.name.text());
+               if (each.partitioning.empty()) return false;
+               const auto table = each.name.text();
+               if (name == table || name == each.name.table) return true;
+               return name.ends_with("." + table) &&
+                      topic.starts_with(name.substr(0, name.size() - table.size()));
            });
 }
 
@@ -53,13 +57,10 @@ std::string find_misplaced_item(const table_outline& outline, const sink_options
         if (includes ? !std::ranges::all_of(outline.columns, is_written)
                      : !options.writes(topic, item.column))
             continue;
-        const auto is_input = [&](const auto& each) {
-            return base::glob_matches(each, item.topic);
-        };
         // The worker reports such an exclusion.
         const bool names_table = includes && topic.ends_with("." + item.topic) &&
-                                 std::ranges::none_of(options.inputs, is_input);
-        if (!names_table && !is_topic_of_parent(outline, item.topic)) continue;
+                                 std::ranges::count(options.inputs, item.topic) == 0;
+        if (!names_table && !names_parent(outline, item.topic, topic)) continue;
         return std::string(includes ? "field.include.list" : "field.exclude.list") + " has " +
                text + ", which does not apply to topic " + topic +
                ", so the sink would write what the list should leave out; an item is COLUMN, or "

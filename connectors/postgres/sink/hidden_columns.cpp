@@ -59,7 +59,9 @@ void hidden_columns::note_definition(table_set& tables, table_feed& feed,
                                      const table_outline& now) {
     auto& note = feed.noted->note;
     // From now on, definitions say what is hidden.
-    note.written = {};
+    for (const auto& each : std::exchange(note.written, {}).all()) {
+        if (!now.omitted.empty() && now.find(each) == nullptr) hide(*feed.noted, each, true);
+    }
     feed.noted->row_schemas.clear();
     for (auto& [name, each] : note.hidden_columns)
         each.is_of_source |= std::exchange(each.remedy, {}) != clear_value_remedy::none;

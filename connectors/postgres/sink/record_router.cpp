@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/text/utf8.hpp"
 #include "connect/data/reload_headers.hpp"
 
 namespace weir::connectors::postgres {
@@ -53,13 +52,6 @@ std::vector<std::size_t> unique_columns_in(sink_row row, const target_table& tab
 std::unexpected<database_error> lacks_old_row() {
     return bad_record(
         "the event has neither a key nor the old row; set REPLICA IDENTITY FULL in the source");
-}
-
-bool is_binary(std::string_view bytes) {
-    const auto is_control = [](unsigned char each) {
-        return each < '\t' || (each > '\r' && each < '\x1b');
-    };
-    return bytes.empty() || std::ranges::any_of(bytes, is_control) || !base::is_utf8(bytes);
 }
 
 }  // namespace
@@ -240,8 +232,10 @@ database_result<void> record_router::add_row(const routed& input, const weir_rec
             "the value is not a JSON object, and the table has no column message or _value");
     const bool loses_values = input.feed.noted->note.has_types && !mapping.has_row_content() &&
                               mapping.shape().schema == nullptr;
-    if (loses_values && value.is_text() && is_binary(data::text(value.bytes())))
-        return bad_record("the value is empty or binary, and no converter has decoded it");
+    if (loses_values && value.is_text() && key.empty() && !options_.began_earlier)
+        return bad_record(
+            "earlier records had typed columns, but this value is not a JSON object, and no "
+            "converter has decoded it");
     if (loses_values && !key.empty())
         return bad_record(
             "no member matches a column of table " + input.feed.table->name.text() +

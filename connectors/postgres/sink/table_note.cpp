@@ -93,8 +93,9 @@ std::string clear_values_problem(const stored_table& feed, const table_note& not
         if (each.remedy == clear_value_remedy::reset)
             return text + "run `weir reset " + options.name +
                    "`. If its source hides it, first delete the topic and run `weir snapshot`";
-        return text + "run: ALTER TABLE " + table.quoted() + " DROP COLUMN " +
-               connection::identifier(name) + "; or, as in a partition, set them to null";
+        return text + "unless another topic writes it, run: ALTER TABLE " + table.quoted() +
+               " DROP COLUMN " + connection::identifier(name) +
+               "; or, as in a partition, set them to null";
     }
     return {};
 }

@@ -324,7 +324,7 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
          .keeps_history = options_.keeps_history(),
          .has_only_source_rows =
              options_.truncates && options_.deletes && !options_.keeps_history() && is_only_writer,
-         .is_only_task = options_.is_only_task,
+         .is_only_feed = options_.is_only_task && table.feeds.size() == 1,
          .former_numbers = is_same_table ? note.target_numbers : decltype(note.target_numbers)(),
          .force = std::bind_front(on_refusal_, std::ref(feed))},
         host_);
@@ -356,7 +356,11 @@ std::optional<table_outline> table_set::outline_before(const table_feed& feed,
     out = with_history(std::move(out), now, feed.noted->note.history, feed.table->writer->table());
     // The history has the columns from before an edit of a field list.
     const auto is_left_out = [&](const outline_column& each) {
-        return now.find(each.name) == nullptr && !options_.writes(feed.stored.topic, each.name);
+        const auto replaces_it = [&](const auto& later) {
+            return std::ranges::count(later.aliases, each.name) > 0;
+        };
+        return now.find(each.name) == nullptr && std::ranges::none_of(now.columns, replaces_it) &&
+               !options_.writes(feed.stored.topic, each.name);
     };
     if (out && !feed.outline) std::erase_if(out->columns, is_left_out);
     return out;
@@ -370,6 +374,8 @@ void table_set::note_types(table_feed& feed, const outline_change& change,
     for (const auto& each : roundings_of({change.now, change.before}, stored, is_captured))
         notes_.forget_difference(*feed.noted, each);
     for (const auto& each : roundings_of(change, stored, is_captured))
+        notes_.note_difference(*feed.noted, each);
+    for (const auto& each : uncopied_aliases_of(change, stored, plan.copied_aliases))
         notes_.note_difference(*feed.noted, each);
     auto& history = feed.noted->note.history;
     auto next = history;
