@@ -1,5 +1,7 @@
 """Goal: a column that becomes hidden leaves no clear values in a copy without a problem, also
 behind steps and views. Method: short scenarios (sync_pair.py) that edit a running pipeline."""
+import re
+
 from postgres_capture import component
 from sync_edits import PLAIN, problem, reset
 from sync_pair import EVOLVING, full_scenario, main
@@ -189,13 +191,15 @@ def an_item_of_a_field_list_misses(sync):
         insert into users values (1, 'clear', 'clear')""")
     wrong = {"typo": ("field.exclude.list", "emial"), "table": ("field.include.list", "part:email"),
              "bare": ("field.include.list", "public.users:email"),
+             "pattern": ("field.exclude.list", "shop.public.*:ssn"),
+             "joined": ("field.exclude.list", "other, ssn"),
              "parent": ("field.exclude.list", "shop.public.users:ssn")}
     sync.start({"field.exclude.list": ["email", "later"]}, more="".join(
         sync.sink(name, {"table": name + ".{table}", option: [item]})
         for name, (option, item) in wrong.items()))
     sync.expect("select ssn from users", "clear")
     for name, (option, item) in wrong.items():
-        problem(sync, name, f"{option} has {item}")
+        problem(sync, name, re.escape(f"{option} has {item}"))
         assert not sync.target.columns(f'"{name}".part')
 
 

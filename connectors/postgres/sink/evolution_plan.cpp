@@ -33,13 +33,14 @@ std::string coarse_cast(const target_column& stored, const std::string& quoted,
     return changes_zone ? quoted + " AT TIME ZONE 'UTC'" : quoted + "::" + type;
 }
 
-// Postgres has no cast between numbers and times, or from bytes to a decimal.
+// Postgres has no cast between numbers and times, or between bytes and decimals.
 bool lacks_cast(const target_column& stored, std::string_view type) {
     const auto is_time = [](std::string_view name) {
         return name.starts_with("time") || name == "date";
     };
     if (stored.family == type_family::number) return is_time(type);
     if (stored.family == type_family::bytea) return type.starts_with("numeric");
+    if (stored.family == type_family::decimal) return type == "bytea";
     return is_time(stored.cast_type) && (type == "bigint" || type == "integer");
 }
 

@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "base/text/ascii.hpp"
+#include "base/text/glob.hpp"
+#include "base/text/lists.hpp"
 #include "base/text/nearest_name.hpp"
 
 namespace weir::connectors::postgres {
@@ -18,15 +21,31 @@ list_item split_item(const std::string& item) {
     return {.topic = item.substr(0, colon), .column = item.substr(colon + 1)};
 }
 
-// Whether `name` is that of a partitioned table above the topic's, or the topic that it would have.
+// Whether `name` is that of a table above the topic's, or the topic that it would have.
 bool names_parent(const table_outline& outline, const std::string& name, const std::string& topic) {
     return outline.parents && std::ranges::any_of(*outline.parents, [&](const auto& each) {
-               if (each.partitioning.empty()) return false;
                const auto table = each.name.text();
                if (name == table || name == each.name.table) return true;
                return name.ends_with("." + table) &&
                       topic.starts_with(name.substr(0, name.size() - table.size()));
            });
+}
+
+// Whether `name` is a pattern of the topic, or has characters that the topic has replaced.
+bool resembles_topic(std::string name, const std::string& topic) {
+    if (base::glob_matches(name, topic)) return true;
+    const auto is_replaced = [](char each) {
+        return !base::is_letter(each) && !base::is_digit(each) && each != '.' && each != '-';
+    };
+    std::ranges::replace_if(name, is_replaced, '_');
+    return name == topic;
+}
+
+// Whether the item's column is probably meant for this one.
+bool resembles_column(const std::string& item, const std::string& column) {
+    const auto is_column = [&](std::string_view each) { return base::trim(each) == column; };
+    return base::is_misspelling(item, column) || base::glob_matches(item, column) ||
+           std::ranges::any_of(base::split(item, ','), is_column);
 }
 
 }  // namespace
@@ -37,7 +56,7 @@ std::string find_misspelt_exclusion(const table_outline& outline, const sink_opt
         const auto item = split_item(text);
         if ((!item.topic.empty() && item.topic != topic) || outline.find(item.column)) continue;
         for (const auto& each : outline.columns) {
-            if (base::is_misspelling(item.column, each.name) && options.writes(topic, each.name))
+            if (resembles_column(item.column, each.name) && options.writes(topic, each.name))
                 return "field.exclude.list has " + text + ", but the column of topic " + topic +
                        " is " + each.name +
                        ", which would be written; exclude it too, or limit "
@@ -60,7 +79,9 @@ std::string find_misplaced_item(const table_outline& outline, const sink_options
         // The worker reports such an exclusion.
         const bool names_table = includes && topic.ends_with("." + item.topic) &&
                                  std::ranges::count(options.inputs, item.topic) == 0;
-        if (!names_table && !names_parent(outline, item.topic, topic)) continue;
+        if (!names_table && !names_parent(outline, item.topic, topic) &&
+            !resembles_topic(item.topic, topic))
+            continue;
         return std::string(includes ? "field.include.list" : "field.exclude.list") + " has " +
                text + ", which does not apply to topic " + topic +
                ", so the sink would write what the list should leave out; an item is COLUMN, or "

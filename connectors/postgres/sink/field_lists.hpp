@@ -10,7 +10,7 @@ namespace weir::connectors::postgres {
 std::string find_misspelt_exclusion(const table_outline& outline, const sink_options& options,
                                     const std::string& topic);
 
-// The same for any row, if an item has the name of the table, or the topic of its parent.
+// The same for any row, if an item has a pattern, the name of the table, or its parent's topic.
 std::string find_misplaced_item(const table_outline& outline, const sink_options& options,
                                 const std::string& topic);
 
