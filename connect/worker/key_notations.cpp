@@ -9,6 +9,7 @@
 #include "base/text/base64.hpp"
 #include "base/text/lists.hpp"
 #include "base/text/numbers.hpp"
+#include "connect/data/number_text.hpp"
 
 namespace weir::connect::worker {
 namespace {
@@ -150,10 +151,29 @@ std::string_view option_of(encoding type) {
     return is_binary(type) ? "binary.handling.mode" : "time.precision.mode";
 }
 
+// A column's number as it is written, which the JSON parser would not keep.
+std::string_view number_in(std::string_view key, const std::string& column) {
+    const auto member = '"' + (column.empty() ? "payload" : column) + "\":";
+    if (const auto at = key.rfind(member); at != key.npos) key.remove_prefix(at + member.size());
+    return key.substr(0, key.find_first_not_of("0123456789.E-"));
+}
+
+// Java 18 and older write some numbers with more digits than they need.
+bool has_extra_digits(encoding type, std::string_view text) {
+    const auto narrow = data::parse_float(text);
+    const auto wide = data::parse_double(text);
+    if (!narrow || !wide) return false;
+    const auto shortest = type == encoding::float32 ? data::number_text::of_float(*narrow)
+                                                    : data::number_text::of_double(*wide);
+    return shortest.view() != text;
+}
+
 }  // namespace
 
 key_notations::key_notations(std::string_view own, const data::typed_columns& columns) {
     for (const auto& [name, type] : columns) {
+        if (!type.is_array && (type.is == encoding::float32 || type.is == encoding::float64))
+            floats_.emplace_back(name, type.is);
         const auto value = value_in(own, name);
         const auto notation = notation_of(type.is, value);
         if (type.is_array || notation.empty()) continue;
@@ -162,6 +182,8 @@ key_notations::key_notations(std::string_view own, const data::typed_columns& co
 }
 
 void key_notations::add(std::string_view stored) {
+    for (const auto& [name, type] : floats_)
+        has_long_float_ |= has_extra_digits(type, number_in(stored, name));
     for (auto& each : columns_) {
         const auto look = look_of(each.encoding, value_in(stored, each.name).text);
         if (!look.empty()) each.seen.insert(look);
@@ -169,6 +191,8 @@ void key_notations::add(std::string_view stored) {
 }
 
 std::string key_notations::difference() const {
+    if (has_long_float_)
+        return "the topic has a floating-point number with the extra digits of Java 18 or older";
     for (const auto& each : columns_) {
         const auto is_impossible = [&](std::string_view look) { return rules_out(each.own, look); };
         auto found = std::ranges::find_if(each.seen, is_impossible);

@@ -31,6 +31,8 @@ class key_notations {
     };
 
     std::vector<column> columns_;
+    std::vector<std::pair<std::string, data::encoding>> floats_;
+    bool has_long_float_ = false;
 };
 
 }  // namespace weir::connect::worker

@@ -41,6 +41,13 @@ TEST(key_notations, finds_another_mode) {
         EXPECT_TRUE(compare_values(type, own, stored).contains(wanted)) << own << ": " << wanted;
 }
 
+TEST(key_notations, finds_the_floats_of_an_older_java) {
+    EXPECT_NE(compare_values(encoding::float32, "0.1", {"0.5", "1.10000005E10"}), "");
+    EXPECT_NE(compare_values(encoding::float64, "0.1", {"1.9999999999999998E23"}), "");
+    EXPECT_EQ(compare_values(encoding::float32, "0.5", {"0.1", "1.1E10", "-2.0", "0.0"}), "");
+    EXPECT_EQ(compare_values(encoding::float64, "0.5", {"1.0E-5", "1.0E300", R"("NaN")"}), "");
+}
+
 TEST(key_notations, accepts_values_that_only_look_like_another_mode) {
     const std::tuple<encoding, std::string, keys> cases[] = {
         {encoding::decimal, R"("BOI=")", {R"("1234")", R"("AOZ4")"}},
