@@ -309,7 +309,8 @@ class evolution_planner {
         const auto* index = in_.table->index_for(in_.before->key);
         if (index == nullptr || index->constraint.empty()) return false;
         const auto is_in_one = [&](const std::string& name) {
-            return (in_.before->find(name) == nullptr) != (in_.now.find(name) == nullptr);
+            const auto* earlier = in_.before->find(name);
+            return (earlier == nullptr || earlier->is_absent) != (in_.now.find(name) == nullptr);
         };
         return std::ranges::any_of(in_.now.key, is_in_one) ||
                std::ranges::any_of(in_.before->key, is_in_one);
