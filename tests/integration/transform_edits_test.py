@@ -468,11 +468,14 @@ def harmless_edit_over_unwrapped_rows(views):
 @full_scenario
 def output_of_unwrapped_rows_is_deleted(views):
     view = copy_of_unwrapped(views)
+    # The sink fails as soon as it sees that its topic was created again.
+    views.may_fail.add("copy")
     delete_topic(views, "some")
     views.blocked(view, "lacks 9 rows.*weir reset some")
     views.source("insert into items values (10)")
     views.until(lambda: published_ids(views) == [10], "the new output")
     replacing_the_output_mends(views, view, (10, 10))
+    assert views.weir.state("copy") == "RUNNING"
 
 
 @full_scenario
