@@ -153,7 +153,9 @@ std::string_view option_of(encoding type) {
 
 // A column's number as it is written, which the JSON parser would not keep.
 std::string_view number_in(std::string_view key, const std::string& column) {
-    const auto member = '"' + (column.empty() ? "payload" : column) + "\":";
+    const auto member = key.starts_with("Struct{")
+                            ? column + '='
+                            : '"' + (column.empty() ? "payload" : column) + "\":";
     if (const auto at = key.rfind(member); at != key.npos) key.remove_prefix(at + member.size());
     return key.substr(0, key.find_first_not_of("0123456789.E-"));
 }
@@ -162,7 +164,7 @@ std::string_view number_in(std::string_view key, const std::string& column) {
 bool has_extra_digits(encoding type, std::string_view text) {
     const auto narrow = data::parse_float(text);
     const auto wide = data::parse_double(text);
-    if (!narrow || !wide) return false;
+    if (!narrow || !wide || !text.contains('.')) return false;
     const auto shortest = type == encoding::float32 ? data::number_text::of_float(*narrow)
                                                     : data::number_text::of_double(*wide);
     return shortest.view() != text;
