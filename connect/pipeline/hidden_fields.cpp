@@ -5,6 +5,7 @@
 
 #include "base/text/ascii.hpp"
 #include "base/text/glob.hpp"
+#include "connect/kafka/client.hpp"
 #include "connect/pipeline/sink_steps.hpp"
 #include "connect/pipeline/step_facts.hpp"
 #include "connect/pipeline/view_check.hpp"
@@ -56,6 +57,16 @@ bool inserts(const data::transform_step& step, const name_set& names) {
            });
 }
 
+// Whether `names` has the field, or a name that a Flatten among the steps makes of its members.
+bool has_member(const name_set& names, std::string_view field,
+                std::span<const data::transform_step> steps) {
+    const auto flatten = std::ranges::find_if(steps, flattens);
+    if (names.contains(field) || flatten == steps.end()) return names.contains(field);
+    const auto delimiter = kafka::value_of(flatten->options, "delimiter");
+    const auto prefix = std::string(field).append(delimiter.empty() ? "." : delimiter);
+    return std::ranges::any_of(names, [&](const auto& each) { return each.starts_with(prefix); });
+}
+
 // `outputs` are the names that the field has had after the component's steps.
 weir_field_hiding hiding_by_steps(const component& of, const std::string& topic,
                                   const name_set& outputs) {
@@ -74,14 +85,8 @@ weir_field_hiding hiding_by_steps(const component& of, const std::string& topic,
         const auto later = std::span(of.smt).subspan(index);
         if (std::ranges::any_of(later, [&](const auto& each) { return inserts(each, names); }))
             continue;
-        // Flatten gives the members of a kept field longer names.
         const auto is_kept = [&](std::string_view field) {
-            const auto is_member = [&](const std::string& each) {
-                return each.size() > field.size() && each.starts_with(field) &&
-                       std::string_view("._").contains(each[field.size()]);
-            };
-            return all_names.contains(field) || (std::ranges::any_of(later, flattens) &&
-                                                 std::ranges::any_of(all_names, is_member));
+            return has_member(all_names, field, later);
         };
         if (!kept.empty() && sees_row(of, index) && std::ranges::none_of(kept, is_kept))
             return WEIR_FIELD_EXCLUDED;

@@ -67,6 +67,7 @@ TEST(hiding_of, knows_whether_a_list_before_flatten_names_columns) {
         copy({{.type = "ExtractNewRecordState"}, replace("include", "b"), flatten});
     EXPECT_EQ(hiding_of(of_rows, field("a")), WEIR_FIELD_EXCLUDED);
     EXPECT_EQ(hiding_of(of_rows, field("b.x")), WEIR_FIELD_CLEAR);
+    EXPECT_EQ(hiding_of(of_rows, field("b_x")), WEIR_FIELD_EXCLUDED);
     const auto of_events = copy({replace("include", "after"), flatten});
     EXPECT_EQ(hiding_of(of_events, field("after.a")), WEIR_FIELD_CLEAR);
 }
