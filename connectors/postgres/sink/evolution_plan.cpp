@@ -527,10 +527,11 @@ class evolution_planner {
         if (last->type != column.type) return;
         // Any other alias would overwrite values that only this column has.
         if (earlier != nullptr && earlier->successor != former->name) return;
-        const bool keeps_default = earlier == nullptr || existing.is_required;
-        out_.updates.push_back(
-            copy_alias(*former, column) +
-            (keeps_default ? " WHERE " + quote(former->name) + " IS NOT NULL" : ""));
+        // A default cannot be told from a value that another sink has written.
+        if (earlier == nullptr && existing.has_default) return;
+        auto sql = copy_alias(*former, column);
+        if (earlier == nullptr) sql += " WHERE " + quote(column.name) + " IS NULL";
+        out_.updates.push_back(std::move(sql));
     }
 
     // The column with the values of a renamed field; null if there is none. If `last` is set, it
