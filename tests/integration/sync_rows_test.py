@@ -26,6 +26,22 @@ def the_placeholder_of_plain_rows_is_an_option(sync):
 
 
 @scenario
+def text_in_a_typed_topic_stays_a_row_after_an_upgrade(sync):
+    typed = {"schema": {"type": "struct", "fields": [{"field": "id", "type": "int32"}]},
+             "payload": {"id": 1}}
+    sync.start_sink()
+    sync.produce(typed)
+    sync.expect("select id from events", 1)
+    sync.weir.stop()
+    sync.target("delete from weir.notes")  # release 96351ac has none
+    for count in (2, 4):
+        sync.weir.start()
+        sync.produce(typed, "text")
+        sync.expect("select count(*) from events", count + 1)
+        sync.weir.stop()
+
+
+@scenario
 def members_fill_columns(sync):
     sync.target("""create table events(id serial, n numeric, level text default 'info', j jsonb,
         k json, message text, at timestamptz, "Ok" boolean)""")

@@ -54,7 +54,9 @@ std::string find_misspelt_exclusion(const table_outline& outline, const sink_opt
                                     const std::string& topic) {
     for (const auto& text : options.excluded) {
         const auto item = split_item(text);
-        if ((!item.topic.empty() && item.topic != topic) || outline.find(item.column)) continue;
+        if ((!item.topic.empty() && item.topic != topic && !resembles_topic(item.topic, topic)) ||
+            outline.find(item.column))
+            continue;
         for (const auto& each : outline.columns) {
             if (resembles_column(item.column, each.name) && options.writes(topic, each.name))
                 return "field.exclude.list has " + text + ", but the column of topic " + topic +

@@ -59,8 +59,10 @@ void hidden_columns::note_definition(table_set& tables, table_feed& feed,
                                      const table_outline& now) {
     auto& note = feed.noted->note;
     // From now on, definitions say what is hidden.
-    for (const auto& each : std::exchange(note.written, {}).all()) {
-        if (!now.omitted.empty() && now.find(each) == nullptr) hide(*feed.noted, each, true);
+    const auto written = std::exchange(note.written, {});
+    for (const auto& each : written.all()) {
+        if (!now.omitted.empty() && written.has(each) && now.find(each) == nullptr)
+            hide(*feed.noted, each, true);
     }
     feed.noted->row_schemas.clear();
     for (auto& [name, each] : note.hidden_columns)

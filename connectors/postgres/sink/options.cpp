@@ -266,7 +266,6 @@ sink_options read_sink_options(const sdk::settings& given) {
     out.keeps_marked_rows = given.has("keep_marked_rows") && given.boolean("keep_marked_rows");
     if (given.has("unavailable.value.placeholder"))
         out.placeholder = given.text("unavailable.value.placeholder");
-    out.began_earlier = given.began_earlier();
     out.connection.limits = sdk::confinement::of(given);
     out.connection.application_name = "weir sink " + out.name;  // `weir verify` looks for it
     // A wait for a lock becomes a visible problem.

@@ -232,7 +232,7 @@ database_result<void> record_router::add_row(const routed& input, const weir_rec
             "the value is not a JSON object, and the table has no column message or _value");
     const bool loses_values = input.feed.noted->note.has_types && !mapping.has_row_content() &&
                               mapping.shape().schema == nullptr;
-    if (loses_values && value.is_text() && key.empty() && !options_.began_earlier)
+    if (loses_values && value.is_text() && key.empty() && !tables_.notes().began_earlier())
         return bad_record(
             "earlier records had typed columns, but this value is not a JSON object, and no "
             "converter has decoded it");

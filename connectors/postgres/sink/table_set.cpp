@@ -270,7 +270,7 @@ key_change table_set::key_change_for(const table_feed& feed, const weir_record& 
 std::string table_set::find_exposure(const table_feed& feed, const table_outline& outline) const {
     const auto& topic = feed.stored.topic;
     auto out = feed.outline ? exposure_of({*feed.outline, outline}, options_, topic) : "";
-    if (!out.empty() || options_.began_earlier) return out;
+    if (!out.empty() || notes_.began_earlier()) return out;
     out = find_misplaced_item(outline, options_, topic);
     const bool is_first = out.empty() && !feed.noted->note.is_written && !feed.outline;
     return is_first ? find_misspelt_exclusion(outline, options_, topic) : out;
