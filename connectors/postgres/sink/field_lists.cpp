@@ -59,10 +59,15 @@ std::string find_misspelt_exclusion(const table_outline& outline, const sink_opt
             continue;
         for (const auto& each : outline.columns) {
             if (resembles_column(item.column, each.name) && options.writes(topic, each.name))
-                return "field.exclude.list has " + text + ", but the column of topic " + topic +
-                       " is " + each.name +
-                       ", which would be written; exclude it too, or limit "
-                       "the item to other topics";
+                return std::string("field.exclude.list has ")
+                    .append(text)
+                    .append(", but the column of topic ")
+                    .append(topic)
+                    .append(" is ")
+                    .append(each.name)
+                    .append(
+                        ", which would be written; exclude it too, or limit the item to other "
+                        "topics");
         }
     }
     return {};
@@ -84,10 +89,13 @@ std::string find_misplaced_item(const table_outline& outline, const sink_options
         if (!names_table && !names_parent(outline, item.topic, topic) &&
             !resembles_topic(item.topic, topic))
             continue;
-        return std::string(includes ? "field.include.list" : "field.exclude.list") + " has " +
-               text + ", which does not apply to topic " + topic +
-               ", so the sink would write what the list should leave out; an item is COLUMN, or "
-               "TOPIC:COLUMN with the whole topic of a table or partition";
+        return std::string(includes ? "field.include.list has " : "field.exclude.list has ")
+            .append(text)
+            .append(", which does not apply to topic ")
+            .append(topic)
+            .append(
+                ", so the sink would write what the list should leave out; an item is COLUMN, or "
+                "TOPIC:COLUMN with the whole topic of a table or partition");
     }
     return {};
 }

@@ -112,6 +112,7 @@ bool key_steps::hides_more(const relation& table, const event_options& events,
     const auto topic = topic_of(table, events);
     const auto steps = steps_for(topic);
     std::vector<std::string> names;
+    names.reserve(table.columns.size());
     for (const auto& each : table.columns)
         names.push_back(field_name_of(each.name, events));
     // Otherwise a list of fields to keep names those of the event.
