@@ -11,7 +11,7 @@ namespace weir::connectors::postgres {
 struct column_history {
     std::map<std::string, std::string> types = {};
     std::set<std::string> absent = {};  // of those, the ones that the last records lacked
-    // For each column that an alias has replaced, the one that has its values now.
+    // Maps the old name of a renamed Avro field to the column that the sink copied it into.
     std::map<std::string, std::string> successors = {};
 
     bool operator==(const column_history&) const = default;

@@ -35,7 +35,7 @@ struct outline_column {
     bool is_hidden = false;                 // the source masks, hashes or truncates it
     std::vector<std::string> aliases = {};  // of an Avro field: its names in older records
     bool is_absent = false;                 // earlier records had it, but the last ones did not
-    std::string successor = {};  // of such a column: the one that an alias has given its values
+    std::string successor = {};             // if it is absent: see column_history::successors
     bool is_required_in_root = false;
     nondeterminism nondeterministic = nondeterminism::none;
 

@@ -179,7 +179,8 @@ void add_option_drift(const table_facts& table, const table_shape& before,
                         : "has earlier records in a format that is not exact";
     // Without a truncate event, a row replaces its earlier record only if it has the same key.
     const bool keeps_key = !table.of.key.empty() && table.key_rules == before.key_rules;
-    // A step that hides a column follows one that drops truncate events.
+    // A step can hide a column only in unwrapped rows, and unwrapping drops truncate events.
+    // A back-fill would therefore duplicate the rows of a table without a key.
     const bool lacks_key = table.of.key.empty() && context.uses_table_key;
     const bool would_add_rows = lacks_key && (!table.is_exact || context.has_new_step);
     drift->needs_read |= table.is_exact ? !would_add_rows : context.repairs_rules && keeps_key;
