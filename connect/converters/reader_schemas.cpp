@@ -75,6 +75,13 @@ void reader_schemas::start_batch() {
     const auto generation = registry_->generation();
     if (generation != generation_) schemas_.clear();
     generation_ = generation;
+    const auto deletions = registry_->deletions();
+    if (std::exchange(deletions_, deletions) != deletions) forget_versions();
+}
+
+void reader_schemas::forget_versions() {
+    ++version_epoch_;
+    latest_ids_.clear();
 }
 
 bool reader_schemas::is_current(const reader_schema& schema) const {
@@ -122,8 +129,7 @@ auto reader_schemas::find(std::string_view reference, data::schema_store& store)
         const bool is_fixed = is_key_ || data::is_captured_table(*root.type);
         if (!is_fixed && (root.code == avro::opcode::record || root.code == avro::opcode::choice))
             out.source = *found;
-        ++schemas_met_;
-        latest_ids_.clear();
+        forget_versions();
     } else {
         out.error = std::move(code.error());
     }
@@ -161,16 +167,17 @@ auto reader_schemas::program_for(reader_schema& schema, std::string_view topic)
     if (kept == schema.resolved.end())
         kept = schema.resolved.emplace(topic, resolved_schema{}).first;
     auto& known = kept->second;
-    if (known.checked_at != schemas_met_) {
+    if (known.checked_at != version_epoch_) {
         const auto id = latest_id(topic, schema);
         if (!id) return std::unexpected(id.error());
-        if (*id != 0 && *id != known.latest_id) {
+        if (*id == 0) known = {};
+        if (*id != known.latest_id) {
             const auto latest = registry_->find(*id);
             if (!latest) return std::unexpected(latest.error());
             if (*latest) known.code = resolved_program(*schema.source, **latest, *store_);
             known.latest_id = *id;
         }
-        known.checked_at = schemas_met_;
+        known.checked_at = version_epoch_;
     }
     return known.code ? &*known.code : &schema.code;
 }

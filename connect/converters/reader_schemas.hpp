@@ -18,7 +18,7 @@ std::string reference_text(std::string_view reference);
 
 // A schema as it is read on one topic.
 struct resolved_schema {
-    std::uint64_t checked_at = 0;       // the number of schemas that the reader had met then
+    std::uint64_t checked_at = 0;       // the reader's version epoch
     std::int32_t latest_id = 0;         // of the topic's subject
     std::optional<avro::program> code;  // none if that version changes nothing
 };
@@ -52,11 +52,13 @@ class reader_schemas {
     // subjects that are named after the record count too.
     result<bool> belongs_to(reader_schema& schema, std::string_view topic, bool any_strategy);
     // The program with the defaults and aliases of the newest version in the topic's subject. That
-    // version is looked up again whenever the reader has met another schema.
+    // version is looked up again whenever the reader has met another schema, or a version was
+    // deleted.
     result<const avro::program*> program_for(reader_schema& schema, std::string_view topic);
 
   private:
     result<std::int32_t> latest_id(std::string_view topic, const reader_schema& schema);
+    void forget_versions();
     bool is_current(const reader_schema& schema) const;
     bool may_exist(std::int32_t id);
     bool has_subject(const reader_schema& schema, std::string_view topic, bool any_strategy);
@@ -64,6 +66,7 @@ class reader_schemas {
     std::shared_ptr<data::schema_registry> registry_;
     bool is_key_;
     std::uint32_t generation_ = 0;  // of the registry
+    std::uint32_t deletions_ = 0;   // likewise
     data::schema_store* store_ = nullptr;
     std::map<std::string, reader_schema, std::less<>> schemas_;
     reader_schema unknown_;
@@ -71,8 +74,8 @@ class reader_schemas {
     std::size_t misses_ = 0;                        // in this batch
     std::optional<std::vector<std::int32_t>> ids_;  // all of the registry, listed in this batch
     std::string subject_;
-    std::uint64_t schemas_met_ = 0;
-    std::map<std::string, std::int32_t> latest_ids_;  // by subject, since the last schema was met
+    std::uint64_t version_epoch_ = 0;
+    std::map<std::string, std::int32_t> latest_ids_;  // by subject, in this epoch
 };
 
 }  // namespace weir::connect::converters

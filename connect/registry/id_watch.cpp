@@ -38,6 +38,7 @@ class id_watch final : public data::schema_registry, public std::enable_shared_f
     }
 
     std::uint32_t generation() const override { return generation_; }
+    std::uint32_t deletions() const override { return deletions_; }
 
     result<schema_pointer> find(std::int32_t id) override {
         if (const std::lock_guard lock(mutex_); const auto* kept = entry_of(id)) {
@@ -73,7 +74,16 @@ class id_watch final : public data::schema_registry, public std::enable_shared_f
     }
 
     result<std::int32_t> latest_id(std::string_view subject) override {
-        return next_->latest_id(subject);
+        auto id = next_->latest_id(subject);
+        if (!id) return id;
+        const std::lock_guard lock(mutex_);
+        const auto kept = latest_ids_.find(subject);
+        if (kept == latest_ids_.end()) {
+            if (*id != 0) latest_ids_.emplace(subject, *id);
+        } else if (*id < std::exchange(kept->second, *id)) {
+            ++deletions_;
+        }
+        return id;
     }
 
     result<std::int32_t> id_of(const data::schema_registration& schema) override {
@@ -136,15 +146,30 @@ class id_watch final : public data::schema_registry, public std::enable_shared_f
         return kept->schema;
     }
 
+    // Checks a few subjects after `subject`, and leaves the last one there.
+    void check_versions(std::string& subject, std::unique_lock<std::mutex>& lock) {
+        for (auto left = std::min(ids_per_check, latest_ids_.size()); left > 0 && !is_closed_;
+             --left) {
+            const auto next = latest_ids_.upper_bound(subject);
+            subject = (next == latest_ids_.end() ? latest_ids_.begin() : next)->first;
+            lock.unlock();
+            const bool is_reachable = latest_id(subject).has_value();
+            lock.lock();
+            if (!is_reachable) return;
+        }
+    }
+
     void run() {
         std::int32_t id = -1;
+        std::string subject;
         std::unique_lock lock(mutex_);
         while (!closed_.wait_for(lock, id_check_interval, [this] { return is_closed_; })) {
             checks_left_ = std::min(checks_left_ + ids_per_check, entries_.size());
             // The login of a deleted connector must not be sent any more.
             is_idle_ = weak_from_this().use_count() <= 1;
             if (is_idle_) continue;
-            for (bool is_reachable = true; is_reachable && checks_left_ > 0 && !is_closed_;) {
+            bool is_reachable = true;
+            while (is_reachable && checks_left_ > 0 && !is_closed_) {
                 --checks_left_;
                 const auto next = entries_.upper_bound(id);
                 id = (next == entries_.end() ? entries_.begin() : next)->first;
@@ -154,16 +179,19 @@ class id_watch final : public data::schema_registry, public std::enable_shared_f
                 is_reachable = found.has_value();
                 lock.lock();
             }
+            if (is_reachable) check_versions(subject, lock);
         }
     }
 
     const std::shared_ptr<schema_registry> next_;
     std::atomic<std::uint32_t> generation_ = 0;
+    std::atomic<std::uint32_t> deletions_ = 0;
     std::mutex mutex_;
     std::condition_variable closed_;
     bool is_closed_ = false;
     bool is_idle_ = false;
     std::map<std::int32_t, entry> entries_;
+    std::map<std::string, std::int32_t, std::less<>> latest_ids_;  // by subject
     std::size_t bytes_ = 0;
     std::size_t checks_left_ = 0;
     std::jthread thread_;

@@ -3,6 +3,9 @@
 //
 // If an id is gone, readers keep its cached schema and writers register theirs again. If an id has
 // another schema, its records are ambiguous, so each call for that id fails.
+//
+// The thread also asks for the newest version of a few subjects. A lower id than before counts as a
+// deletion. A reader notices a higher one itself, at the first record that has it.
 #pragma once
 
 #include "connect/data/schema_registry.hpp"
