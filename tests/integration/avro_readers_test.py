@@ -444,6 +444,35 @@ def stored_rows_follow_an_alias():
         worker.await_problem("lacks the values of its former name c")
 
 
+def an_alias_of_an_earlier_column_is_a_problem():
+    def field(name, *aliases, kind="string"):
+        return [{"name": name, "type": kind, "aliases": aliases}]
+    for topic, last in (("late", field("b", "a")), ("several", field("c", "a", "b")),
+                        ("gap", field("c", "a", kind="bytes"))):
+        sink = component("sink", topic, {"dsn": server.dsn(), "from": [topic]})
+        with RegistryWorker(sink) as worker:
+            for fields in (field("a"), field("b"), last):
+                write_version(worker, topic, fields, b"\2x")
+            worker.await_problem("lacks the values of its former name a")
+
+
+def a_deleted_version_no_longer_applies():
+    sink = component("sink", "revoked", {"dsn": server.dsn(), "from": ["revoked"]})
+    first = [{"name": "a", "type": "string"}]
+    with RegistryWorker(sink) as worker:
+        write_version(worker, "revoked", first, b"\2a")
+        write_version(worker, "revoked", [first[0] | {"name": "b", "aliases": ["a"]}], b"\2b")
+        write_version(worker, "revoked", first, b"\2c")
+        assert server.value("select a is null from revoked where b = 'c'")
+        worker.registry.ok("DELETE", "/subjects/revoked-value/versions/2")
+
+        def is_read_as_written():
+            write_version(worker, "revoked", first, b"\2d")
+            return server.value("select count(*) from revoked where a = 'd'")
+        wait_for(is_read_as_written, 60, "a record is read without the deleted alias")
+        worker.await_problem("column a of table public.revoked lacks the values")
+
+
 def an_alias_precedes_a_field_with_the_former_name():
     sink = component("sink", "reused", {"dsn": server.dsn(), "from": ["reused"]})
     with RegistryWorker(sink) as worker:
@@ -484,6 +513,8 @@ with Postgres() as server:
                                          a_field_gets_its_former_name_back,
                                          an_alias_does_not_overwrite_a_former_field,
                                          an_alias_fills_a_column_of_the_user,
+                                         an_alias_of_an_earlier_column_is_a_problem,
+                                         a_deleted_version_no_longer_applies,
                                          bytes_without_a_schema_id_are_no_row,
                                          a_changed_default_gets_a_warning,
                                          an_alias_precedes_a_field_with_the_former_name,

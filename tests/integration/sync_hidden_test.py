@@ -204,6 +204,14 @@ def an_item_of_a_field_list_misses(sync):
 
 
 @full_scenario
+def a_later_column_matches_a_pattern_of_a_field_list(sync):
+    start(sync, {"field.exclude.list": ["secret_*"]})
+    sync.source("alter table items add secret_key text; update items set secret_key = 'clear'")
+    problem(sync, "copy", "the column of topic .* is secret_key")
+    assert "secret_key" not in sync.target.columns("items")
+
+
+@full_scenario
 def check_names_a_misspelt_pattern(sync):
     sync.source("create table items(id int primary key)")
     pipeline = sync.components({"from": ["shop.public.i*", "shop.pubilc.o*"]})

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <limits>
-#include <ranges>
 
 #include "base/text/lists.hpp"
 #include "base/text/numbers.hpp"
@@ -193,25 +192,6 @@ std::string exposure_of(const outline_change& change, const sink_options& option
         }
     }
     return {};
-}
-
-std::vector<std::string> uncopied_aliases_of(const outline_change& change,
-                                             const target_table& table,
-                                             const std::map<std::string, std::string>& copied) {
-    std::vector<std::string> out;
-    for (const auto& each : change.now.columns) {
-        const auto* earlier = change.before.find(each.name);
-        if (!table.index_of(each.name) || (earlier != nullptr && !earlier->is_absent)) continue;
-        if (std::ranges::count(std::views::values(copied), each.name) > 0) continue;
-        const auto alias = std::ranges::find_if(each.aliases, [&](const std::string& name) {
-            return table.index_of(name) && change.before.find(name) != nullptr;
-        });
-        if (alias == each.aliases.end()) continue;
-        out.push_back("column " + each.name + " of table " + table.name.text() +
-                      " lacks the values of its former name " + *alias +
-                      "; make sure that the topic still has all records, ");
-    }
-    return out;
 }
 
 std::vector<std::string> roundings_of(const outline_change& change, const target_table& table,

@@ -33,9 +33,5 @@ std::string exposure_of(const outline_change& change, const sink_options& option
 // finer.
 std::vector<std::string> roundings_of(const outline_change& change, const target_table& table,
                                       bool is_captured);
-// The same for each renamed Avro field that is not in evolution_plan::copied_aliases.
-std::vector<std::string> uncopied_aliases_of(const outline_change& change,
-                                             const target_table& table,
-                                             const std::map<std::string, std::string>& copied);
 
 }  // namespace weir::connectors::postgres

@@ -1,6 +1,32 @@
 #include "connectors/postgres/sink/column_history.hpp"
 
+#include <algorithm>
+#include <ranges>
+
 namespace weir::connectors::postgres {
+namespace {
+
+// The column that has values of this one; empty if there is none.
+std::string uncopied_name_of(const outline_column& column, const outline_change& change,
+                             const target_table& table, const column_history& history,
+                             bool is_copied) {
+    const auto* earlier = change.before.find(column.name);
+    const bool is_unfilled = !is_copied && (earlier == nullptr || earlier->is_absent);
+    // The version that renamed it may have been deleted.
+    if (is_unfilled && earlier != nullptr && history.absent.contains(earlier->successor))
+        return earlier->successor;
+    for (const auto& alias : std::views::reverse(column.aliases)) {
+        if (is_unfilled && table.index_of(alias) && change.before.find(alias) != nullptr)
+            return alias;
+        const auto successor = history.successors.find(alias);
+        const bool is_merged =
+            successor != history.successors.end() && successor->second == column.name;
+        if (history.absent.contains(alias) && !is_merged) return alias;
+    }
+    return {};
+}
+
+}  // namespace
 
 std::optional<table_outline> with_history(std::optional<table_outline> before,
                                           const table_outline& now, const column_history& history,
@@ -55,6 +81,23 @@ column_history next_history(column_history history, const outline_change& change
     std::erase_if(history.successors,
                   [&](const auto& each) { return !history.absent.contains(each.first); });
     return history;
+}
+
+std::vector<std::string> uncopied_aliases_of(const outline_change& change,
+                                             const target_table& table,
+                                             const column_history& history,
+                                             const std::map<std::string, std::string>& copied) {
+    std::vector<std::string> out;
+    for (const auto& each : change.now.columns) {
+        if (!table.index_of(each.name)) continue;
+        const bool is_copied = std::ranges::count(std::views::values(copied), each.name) > 0;
+        const auto former = uncopied_name_of(each, change, table, history, is_copied);
+        if (former.empty()) continue;
+        out.push_back("column " + each.name + " of table " + table.name.text() +
+                      " lacks the values of its former name " + former +
+                      "; make sure that the topic still has all records, ");
+    }
+    return out;
 }
 
 }  // namespace weir::connectors::postgres

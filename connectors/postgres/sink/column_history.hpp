@@ -30,4 +30,11 @@ void note_copies(const std::map<std::string, std::string>& copied, column_histor
 column_history next_history(column_history history, const outline_change& change,
                             const target_table& table, bool stores_outline);
 
+// A problem for each renamed Avro field whose column lacks the values that rows have under another
+// name. `history` is the result of next_history(), and `copied` is evolution_plan::copied_aliases.
+std::vector<std::string> uncopied_aliases_of(const outline_change& change,
+                                             const target_table& table,
+                                             const column_history& history,
+                                             const std::map<std::string, std::string>& copied);
+
 }  // namespace weir::connectors::postgres

@@ -41,24 +41,26 @@ bool resembles_topic(std::string name, const std::string& topic) {
     return name == topic;
 }
 
-// Whether the item's column is probably meant for this one.
-bool resembles_column(const std::string& item, const std::string& column) {
+// Whether the item's column is a pattern or a list that has this one.
+bool covers_column(const std::string& item, const std::string& column) {
     const auto is_column = [&](std::string_view each) { return base::trim(each) == column; };
-    return base::is_misspelling(item, column) || base::glob_matches(item, column) ||
+    return base::glob_matches(item, column) ||
            std::ranges::any_of(base::split(item, ','), is_column);
 }
 
 }  // namespace
 
 std::string find_misspelt_exclusion(const table_outline& outline, const sink_options& options,
-                                    const std::string& topic) {
+                                    const std::string& topic, bool is_first_row) {
     for (const auto& text : options.excluded) {
         const auto item = split_item(text);
         if ((!item.topic.empty() && item.topic != topic && !resembles_topic(item.topic, topic)) ||
             outline.find(item.column))
             continue;
         for (const auto& each : outline.columns) {
-            if (resembles_column(item.column, each.name) && options.writes(topic, each.name))
+            const bool is_meant = covers_column(item.column, each.name) ||
+                                  (is_first_row && base::is_misspelling(item.column, each.name));
+            if (is_meant && options.writes(topic, each.name))
                 return std::string("field.exclude.list has ")
                     .append(text)
                     .append(", but the column of topic ")

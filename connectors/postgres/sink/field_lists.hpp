@@ -6,11 +6,12 @@
 
 namespace weir::connectors::postgres {
 
-// Why the sink must not write the topic's first row; empty if it may.
+// Why the sink must not write a row; empty if it may. A similar name counts only for the topic's
+// first row, because a later column may well resemble an excluded one. A pattern always counts.
 std::string find_misspelt_exclusion(const table_outline& outline, const sink_options& options,
-                                    const std::string& topic);
+                                    const std::string& topic, bool is_first_row);
 
-// The same for any row, if an item has a pattern, the name of the table, or its parent's topic.
+// The same if an item has a pattern, the name of the table, or its parent's topic.
 std::string find_misplaced_item(const table_outline& outline, const sink_options& options,
                                 const std::string& topic);
 

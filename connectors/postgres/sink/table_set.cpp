@@ -272,8 +272,8 @@ std::string table_set::find_exposure(const table_feed& feed, const table_outline
     auto out = feed.outline ? exposure_of({*feed.outline, outline}, options_, topic) : "";
     if (!out.empty() || notes_.began_earlier()) return out;
     out = find_misplaced_item(outline, options_, topic);
-    const bool is_first = out.empty() && !feed.noted->note.is_written && !feed.outline;
-    return is_first ? find_misspelt_exclusion(outline, options_, topic) : out;
+    const bool is_first = !feed.noted->note.is_written && !feed.outline;
+    return out.empty() ? find_misspelt_exclusion(outline, options_, topic, is_first) : out;
 }
 
 database_result<void> table_set::fit(table_feed& feed, const table_outline& outline,
@@ -375,12 +375,12 @@ void table_set::note_types(table_feed& feed, const outline_change& change,
         notes_.forget_difference(*feed.noted, each);
     for (const auto& each : roundings_of(change, stored, is_captured))
         notes_.note_difference(*feed.noted, each);
-    for (const auto& each : uncopied_aliases_of(change, stored, plan.copied_aliases))
-        notes_.note_difference(*feed.noted, each);
     auto& history = feed.noted->note.history;
     auto next = history;
     note_copies(plan.copied_aliases, next);
     next = next_history(std::move(next), change, stored, feed.has_events || change.now.is_view);
+    for (const auto& each : uncopied_aliases_of(change, stored, next, plan.copied_aliases))
+        notes_.note_difference(*feed.noted, each);
     if (next == history) return;
     history = std::move(next);
     notes_.note_change(*feed.noted);
