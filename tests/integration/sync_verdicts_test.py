@@ -38,6 +38,25 @@ def cutover_compares_domain_defaults_and_names(sync):
 
 
 @full_scenario
+def cutover_finds_views_and_grants_that_a_swap_left_behind(sync):
+    sync.both("""create table a(id int primary key); create table b(id int primary key);
+        create view of_a as table a; grant select on a to public""")
+    sync.source("insert into a values (1); insert into b values (2)")
+    sync.start(MIRROR).streaming()
+    assert "grant" not in sync.verb("cutover", 0)
+    sync.source("""alter table a rename to x; alter table b rename to a; alter table x rename to b;
+        insert into a values (3); insert into b values (4)""")
+    sync.equal("a")
+    sync.equal("b")
+    text = sync.verb("cutover", 1)
+    for part in ("view public.of_a reads public.a instead of public.b",
+                 "only the target has the grant SELECT ON public.a TO PUBLIC"):
+        assert part in text, (part, text)
+    sync.target("create or replace view of_a as table b")
+    sync.verb("cutover", 0)
+
+
+@full_scenario
 def verify_finds_a_lost_xml_declaration(sync):
     sync.source("""create table t(id int primary key, v xml, a xml[]); insert into t values
         (1, '<a/>', '{<a/>}'), (2, '<?xml version="1.0"?><a/>', null),

@@ -94,6 +94,11 @@ SELECT kind, name, NULL AS sql FROM (
     oid, pronamespace FROM pg_proc) o JOIN pg_namespace n ON n.oid = space
 WHERE nspname !~ '^pg_' AND nspname <> 'information_schema'
   AND NOT EXISTS (SELECT FROM pg_depend WHERE objid = o.oid AND deptype IN ('e', 'i'))
+UNION ALL SELECT 'grant', format('%s ON %s TO %s', string_agg(DISTINCT privilege_type, '/'),
+  c.oid::regclass, coalesce(nullif(grantee, 0)::regrole::text, 'PUBLIC')), NULL
+  FROM pg_class c, aclexplode(relacl) WHERE relkind IN ('r', 'p') AND c.oid >= 16384
+  AND grantee <> relowner AND pg_get_userbyid(grantee) <> current_user
+  AND privilege_type <> 'MAINTAIN' GROUP BY c.oid, grantee
 UNION ALL SELECT 'large objects', '(' || count(*) || ')', NULL FROM pg_largeobject_metadata
   HAVING count(*) > 0
 UNION ALL SELECT 'extension', extname::text, NULL FROM pg_extension
@@ -102,6 +107,15 @@ UNION ALL SELECT 'default collation', concat_ws(' with the locale ', datcollate,
   || coalesce(' and the rules ' || (to_jsonb(d) ->> 'daticurules'), ''), NULL FROM pg_database d
   WHERE datname = current_database()
 ORDER BY 1, 2)";
+
+// The tables that each view reads.
+constexpr auto view_inputs_query = R"(
+SELECT DISTINCT ev_class::regclass::text AS view, nspname AS schema, relname AS name
+FROM pg_rewrite r JOIN pg_depend ON classid = 'pg_rewrite'::regclass AND objid = r.oid
+JOIN pg_class c ON refclassid = 'pg_class'::regclass AND c.oid = refobjid
+JOIN pg_namespace n ON n.oid = relnamespace
+WHERE rulename = '_RETURN' AND relkind IN ('r', 'p') AND c.oid >= 16384
+  AND NOT EXISTS (SELECT FROM pg_depend e WHERE e.objid = ev_class AND e.deptype = 'e'))";
 
 // Postgres moves the casts of an expression that it parses again in a restore.
 std::string normalized(std::string sql) {
@@ -143,6 +157,33 @@ class schema_comparison {
         if (!objects) return std::unexpected(objects.error());
         report_only(objects->source, objects->copy, "the target lacks the source's ");
         report_only(objects->copy, objects->source, "only the target has the ");
+        return {};
+    }
+
+    // In the source, a view stays with its tables when they exchange their names. In the target,
+    // the rows change places instead. `copies` maps the names of tables to those of their copies.
+    database_result<void> compare_views(const std::map<std::string, std::string>& copies) const {
+        const auto inputs = read(view_inputs_query, {}, {});
+        if (!inputs) return std::unexpected(inputs.error());
+        const auto by_view = [](const std::vector<named_row>& rows) {
+            std::map<std::string, std::set<std::string>> out;
+            for (const auto& each : rows)
+                out[each.string("view")].insert(
+                    target_name{each.string("schema"), each.string("name")}.text());
+            return out;
+        };
+        const auto stored = by_view(inputs->copy);
+        for (const auto& [view, tables] : by_view(inputs->source)) {
+            std::set<std::string> expected;
+            for (const auto& each : tables)
+                expected.insert(copies.contains(each) ? copies.at(each) : each);
+            const auto found = stored.find(view);
+            if (found == stored.end() || found->second == expected) continue;
+            report_general(servers_.host, "missing",
+                           "the target's view " + view + " reads " +
+                               base::join(found->second, ", ") + " instead of " +
+                               base::join(expected, ", ") + "; create it again as in the source");
+        }
         return {};
     }
 
@@ -270,16 +311,21 @@ database_result<void> compare_schemas(const compared_servers& servers,
     auto done = servers.source.execute("SET search_path = ''");
     const schema_comparison comparison(servers);
     std::set<oid> parents;
+    std::map<std::string, std::string> copies;
+    const auto compare = [&](const target_name& table, const target_name& copy) {
+        copies[table.text()] = copy.text();
+        return comparison.compare_table(table, copy);
+    };
     for (const auto& table : tables) {
         if (!done || !table.query.empty()) continue;
-        done =
-            comparison.compare_table({table.schema, table.name}, copy_name_of(table, servers.sink));
+        done = compare({table.schema, table.name}, copy_name_of(table, servers.sink));
         for (const auto& each : table.parents) {
             if (!done || each.partitioning.empty() || !parents.insert(each.id).second) continue;
-            done = comparison.compare_table({each.schema, each.table},
-                                            servers.sink.target_of({"", each.schema, each.table}));
+            done = compare({each.schema, each.table},
+                           servers.sink.target_of({"", each.schema, each.table}));
         }
     }
+    if (done) done = comparison.compare_views(copies);
     return done ? comparison.compare_database() : done;
 }
 
