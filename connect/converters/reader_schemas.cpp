@@ -75,8 +75,8 @@ void reader_schemas::start_batch() {
     const auto generation = registry_->generation();
     if (generation != generation_) schemas_.clear();
     generation_ = generation;
-    const auto deletions = registry_->deletions();
-    if (std::exchange(deletions_, deletions) != deletions) forget_versions();
+    const auto version_changes = registry_->version_changes();
+    if (std::exchange(version_changes_, version_changes) != version_changes) forget_versions();
 }
 
 void reader_schemas::forget_versions() {
@@ -170,8 +170,7 @@ auto reader_schemas::program_for(reader_schema& schema, std::string_view topic)
     if (known.checked_at != version_epoch_) {
         const auto id = latest_id(topic, schema);
         if (!id) return std::unexpected(id.error());
-        if (*id == 0) known = {};
-        if (*id != known.latest_id) {
+        if (*id != 0 && *id != known.latest_id) {
             const auto latest = registry_->find(*id);
             if (!latest) return std::unexpected(latest.error());
             if (*latest) known.code = resolved_program(*schema.source, **latest, *store_);

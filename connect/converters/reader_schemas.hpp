@@ -52,8 +52,8 @@ class reader_schemas {
     // subjects that are named after the record count too.
     result<bool> belongs_to(reader_schema& schema, std::string_view topic, bool any_strategy);
     // The program with the defaults and aliases of the newest version in the topic's subject. That
-    // version is looked up again whenever the reader has met another schema, or a version was
-    // deleted.
+    // version is looked up again whenever the reader has met another schema, or the registry
+    // reports a change.
     result<const avro::program*> program_for(reader_schema& schema, std::string_view topic);
 
   private:
@@ -65,8 +65,8 @@ class reader_schemas {
 
     std::shared_ptr<data::schema_registry> registry_;
     bool is_key_;
-    std::uint32_t generation_ = 0;  // of the registry
-    std::uint32_t deletions_ = 0;   // likewise
+    std::uint32_t generation_ = 0;       // of the registry
+    std::uint32_t version_changes_ = 0;  // likewise
     data::schema_store* store_ = nullptr;
     std::map<std::string, reader_schema, std::less<>> schemas_;
     reader_schema unknown_;

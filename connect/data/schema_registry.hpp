@@ -53,8 +53,8 @@ class schema_registry {
     virtual result<std::int32_t> id_of(const schema_registration& schema) = 0;
     // Changes when the ids that callers have cached may be stale. It is cheap and does not block.
     virtual std::uint32_t generation() const { return 0; }
-    // Likewise, when a version that latest_id() has returned may have been deleted.
-    virtual std::uint32_t deletions() const { return 0; }
+    // Likewise, when latest_id() would now return another version of a subject.
+    virtual std::uint32_t version_changes() const { return 0; }
 };
 
 }  // namespace weir::connect::data

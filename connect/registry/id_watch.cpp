@@ -38,7 +38,7 @@ class id_watch final : public data::schema_registry, public std::enable_shared_f
     }
 
     std::uint32_t generation() const override { return generation_; }
-    std::uint32_t deletions() const override { return deletions_; }
+    std::uint32_t version_changes() const override { return version_changes_; }
 
     result<schema_pointer> find(std::int32_t id) override {
         if (const std::lock_guard lock(mutex_); const auto* kept = entry_of(id)) {
@@ -75,14 +75,11 @@ class id_watch final : public data::schema_registry, public std::enable_shared_f
 
     result<std::int32_t> latest_id(std::string_view subject) override {
         auto id = next_->latest_id(subject);
-        if (!id) return id;
+        // 0 may be a passing refusal.
+        if (!id || *id == 0) return id;
         const std::lock_guard lock(mutex_);
-        const auto kept = latest_ids_.find(subject);
-        if (kept == latest_ids_.end()) {
-            if (*id != 0) latest_ids_.emplace(subject, *id);
-        } else if (*id < std::exchange(kept->second, *id)) {
-            ++deletions_;
-        }
+        auto& kept = latest_ids_.try_emplace(std::string(subject), *id).first->second;
+        if (std::exchange(kept, *id) != *id) ++version_changes_;
         return id;
     }
 
@@ -185,13 +182,13 @@ class id_watch final : public data::schema_registry, public std::enable_shared_f
 
     const std::shared_ptr<schema_registry> next_;
     std::atomic<std::uint32_t> generation_ = 0;
-    std::atomic<std::uint32_t> deletions_ = 0;
+    std::atomic<std::uint32_t> version_changes_ = 0;
     std::mutex mutex_;
     std::condition_variable closed_;
     bool is_closed_ = false;
     bool is_idle_ = false;
     std::map<std::int32_t, entry> entries_;
-    std::map<std::string, std::int32_t, std::less<>> latest_ids_;  // by subject
+    std::map<std::string, std::int32_t> latest_ids_;  // by subject
     std::size_t bytes_ = 0;
     std::size_t checks_left_ = 0;
     std::jthread thread_;

@@ -4,8 +4,7 @@
 // If an id is gone, readers keep its cached schema and writers register theirs again. If an id has
 // another schema, its records are ambiguous, so each call for that id fails.
 //
-// The thread also asks for the newest version of a few subjects. A lower id than before counts as a
-// deletion. A reader notices a higher one itself, at the first record that has it.
+// The thread also asks for the newest version of a few subjects, which may have been deleted.
 #pragma once
 
 #include "connect/data/schema_registry.hpp"

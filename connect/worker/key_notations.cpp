@@ -156,7 +156,12 @@ std::string_view number_in(std::string_view key, const std::string& column) {
     const auto member = key.starts_with("Struct{")
                             ? column + '='
                             : '"' + (column.empty() ? "payload" : column) + "\":";
-    if (const auto at = key.rfind(member); at != key.npos) key.remove_prefix(at + member.size());
+    auto at = key.rfind(member);
+    // Another column's name may end with this one.
+    while (member.ends_with('=') && at != key.npos && at > 0 && key[at - 1] != '{' &&
+           key[at - 1] != ',')
+        at = key.rfind(member, at - 1);
+    if (at != key.npos) key.remove_prefix(at + member.size());
     return key.substr(0, key.find_first_not_of("0123456789.E-"));
 }
 

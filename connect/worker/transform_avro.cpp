@@ -25,7 +25,7 @@ class retrying_registry final : public data::schema_registry {
         return retried<std::int32_t>([&] { return next_->latest_id(subject); });
     }
     std::uint32_t generation() const override { return next_->generation(); }
-    std::uint32_t deletions() const override { return next_->deletions(); }
+    std::uint32_t version_changes() const override { return next_->version_changes(); }
     // Its caller has an alternative.
     result<std::vector<std::int32_t>> ids() override { return next_->ids(); }
     result<std::int32_t> id_of(const data::schema_registration& schema) override {

@@ -45,6 +45,9 @@ TEST(key_notations, finds_the_floats_of_an_older_java) {
     EXPECT_NE(compare_values(encoding::float32, "0.1", {"0.5", "1.10000005E10"}), "");
     EXPECT_NE(compare_values(encoding::float64, "0.1", {"1.9999999999999998E23"}), "");
     EXPECT_NE(compare(encoding::float32, "Struct{id=0.1}", {"Struct{id=1.10000005E10}"}), "");
+    EXPECT_NE(compare(encoding::float32, "Struct{id=0.1,own_id=5}",
+                      {"Struct{id=1.10000005E10,own_id=5}"}),
+              "");
     EXPECT_EQ(compare_values(encoding::float64, "0.5", {"5"}), "");
     EXPECT_EQ(compare_values(encoding::float32, "0.5", {"0.1", "1.1E10", "-2.0", "0.0"}), "");
     EXPECT_EQ(compare_values(encoding::float64, "0.5", {"1.0E-5", "1.0E300", R"("NaN")"}), "");
