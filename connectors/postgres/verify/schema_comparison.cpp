@@ -94,11 +94,6 @@ SELECT kind, name, NULL AS sql FROM (
     oid, pronamespace FROM pg_proc) o JOIN pg_namespace n ON n.oid = space
 WHERE nspname !~ '^pg_' AND nspname <> 'information_schema'
   AND NOT EXISTS (SELECT FROM pg_depend WHERE objid = o.oid AND deptype IN ('e', 'i'))
-UNION ALL SELECT 'grant', format('%s ON %s TO %s', string_agg(DISTINCT privilege_type, '/'),
-  c.oid::regclass, coalesce(nullif(grantee, 0)::regrole::text, 'PUBLIC')), NULL
-  FROM pg_class c, aclexplode(relacl) WHERE relkind IN ('r', 'p') AND c.oid >= 16384
-  AND grantee <> relowner AND pg_get_userbyid(grantee) <> current_user
-  AND privilege_type <> 'MAINTAIN' GROUP BY c.oid, grantee
 UNION ALL SELECT 'large objects', '(' || count(*) || ')', NULL FROM pg_largeobject_metadata
   HAVING count(*) > 0
 UNION ALL SELECT 'extension', extname::text, NULL FROM pg_extension
@@ -108,14 +103,27 @@ UNION ALL SELECT 'default collation', concat_ws(' with the locale ', datcollate,
   WHERE datname = current_database()
 ORDER BY 1, 2)";
 
-// The tables that each view reads.
+// The session's own role differs between the sides, and older servers lack MAINTAIN.
+constexpr auto grants_query = R"(
+SELECT 'grant' AS kind, format('%s%s ON %s TO %s', string_agg(DISTINCT privilege_type, '/'),
+  columns, c.oid::regclass, coalesce(nullif(grantee, 0)::regrole::text, 'PUBLIC')) AS name,
+  NULL AS sql
+FROM pg_class c, LATERAL (SELECT '', relacl UNION ALL SELECT format(' (%I)', attname), attacl
+  FROM pg_attribute WHERE attrelid = c.oid AND NOT attisdropped) o(columns, acl), aclexplode(acl)
+WHERE relkind IN ('r', 'p') AND c.oid >= 16384
+  AND grantee <> relowner AND pg_get_userbyid(grantee) <> current_user
+  AND privilege_type <> 'MAINTAIN' GROUP BY c.oid, columns, grantee ORDER BY 2)";
+
+// The tables that each view reads, in the order of its query.
 constexpr auto view_inputs_query = R"(
-SELECT DISTINCT ev_class::regclass::text AS view, nspname AS schema, relname AS name
+SELECT DISTINCT ev_class::regclass::text AS view, nspname AS schema, relname AS name,
+  strpos(ev_action::text, ' :relid ' || c.oid || ' ') AS place
 FROM pg_rewrite r JOIN pg_depend ON classid = 'pg_rewrite'::regclass AND objid = r.oid
 JOIN pg_class c ON refclassid = 'pg_class'::regclass AND c.oid = refobjid
 JOIN pg_namespace n ON n.oid = relnamespace
 WHERE rulename = '_RETURN' AND relkind IN ('r', 'p') AND c.oid >= 16384
-  AND NOT EXISTS (SELECT FROM pg_depend e WHERE e.objid = ev_class AND e.deptype = 'e'))";
+  AND NOT EXISTS (SELECT FROM pg_depend e WHERE e.objid = ev_class AND e.deptype = 'e')
+ORDER BY place, 2, 3)";
 
 // Postgres moves the casts of an expression that it parses again in a restore.
 std::string normalized(std::string sql) {
@@ -155,8 +163,12 @@ class schema_comparison {
     database_result<void> compare_database() const {
         const auto objects = read(database_objects_query, {prints_alike()}, {prints_alike()});
         if (!objects) return std::unexpected(objects.error());
-        report_only(objects->source, objects->copy, "the target lacks the source's ");
-        report_only(objects->copy, objects->source, "only the target has the ");
+        const auto grants = read(grants_query, {}, {});
+        if (!grants) return std::unexpected(grants.error());
+        for (const auto* each : {&*objects, &*grants}) {
+            report_only(each->source, each->copy, "the target lacks the source's ");
+            report_only(each->copy, each->source, "only the target has the ");
+        }
         return {};
     }
 
@@ -166,20 +178,22 @@ class schema_comparison {
         const auto inputs = read(view_inputs_query, {}, {});
         if (!inputs) return std::unexpected(inputs.error());
         const auto by_view = [](const std::vector<named_row>& rows) {
-            std::map<std::string, std::set<std::string>> out;
+            std::map<std::string, std::vector<std::string>> out;
             for (const auto& each : rows)
-                out[each.string("view")].insert(
+                out[each.string("view")].push_back(
                     target_name{each.string("schema"), each.string("name")}.text());
             return out;
         };
         const auto stored = by_view(inputs->copy);
-        for (const auto& [view, tables] : by_view(inputs->source)) {
-            std::set<std::string> expected;
-            for (const auto& each : tables)
-                expected.insert(copies.contains(each) ? copies.at(each) : each);
+        for (auto& [view, expected] : by_view(inputs->source)) {
+            for (auto& each : expected) {
+                if (copies.contains(each)) each = copies.at(each);
+            }
             const auto found = stored.find(view);
             if (found == stored.end() || found->second == expected) continue;
-            report_general(servers_.host, "missing",
+            // An equivalent query may have another order.
+            const bool has_same_tables = std::ranges::is_permutation(found->second, expected);
+            report_general(servers_.host, has_same_tables ? "note" : "missing",
                            "the target's view " + view + " reads " +
                                base::join(found->second, ", ") + " instead of " +
                                base::join(expected, ", ") + "; create it again as in the source");
