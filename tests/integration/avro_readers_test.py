@@ -412,12 +412,14 @@ def bytes_without_a_schema_id_are_no_row():
 
 
 def an_alias_fills_a_column_of_the_user():
-    server.sql("create table ready(a varchar(9), b varchar(9), c varchar(9) default '')")
+    server.sql("create table ready(a varchar(9), b varchar(9))")
     options = {"dsn": server.dsn(), "from": ["ready"], "schema.evolution": "none"}
     with RegistryWorker(component("sink", "ready", options)) as worker:
         write_version(worker, "ready", [{"name": "a", "type": "string"}], b"\2a")
         write_version(worker, "ready", [{"name": "b", "type": "string", "aliases": ["a"]}], b"\2b")
         assert server.value("select array_agg(b order by b) from ready") == ["a", "b"]
+        server.sql("alter table ready add c varchar(9) default ''")
+        server.sql("alter table ready alter c drop default")
         write_version(worker, "ready", [{"name": "c", "type": "string", "aliases": ["b"]}], b"\2c")
         worker.await_problem("lacks the values of its former name b")
 

@@ -79,7 +79,7 @@ def new_sink_of_a_dropped_table_has_no_problem(sync):
     sync.reload(views(sync) + report(sync, "va", "a"))
     has_factor(sync, 1)
     sync.expect("select definition->'other_writers'->>'b' is not null from weir.notes "
-                "where sink = 'a'", True)
+                "where sink = 'a' and topic > ''", True)
     assert not sync.weir.trace("a")
 
 

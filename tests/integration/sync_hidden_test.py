@@ -77,7 +77,7 @@ def a_dropped_column_is_not_taken_for_an_excluded_one(sync):
     start(sync, UPSERT | unwrap(RENAME), EXCLUDED)
     sync.source("alter table items drop b; insert into items values (2)")
     sync.expect("select definition#>>'{written_columns,shop.public.items,b}', "
-                "definition->>'hidden_columns' from weir.notes", ("a", None))
+                "definition->>'hidden_columns' from weir.notes where topic > ''", ("a", None))
 
 
 @full_scenario
@@ -118,7 +118,7 @@ def a_mask_of_another_topic_changes_nothing(sync):
     start(sync, UPSERT | {"smt": [router]}, unwrap())
     edit(sync, UPSERT | {"smt": [other, router]}, unwrap(other))
     sync.apply("items", "insert into items values (2, 'clear')")
-    sync.expect("select definition->>'hidden_columns' from weir.notes", None)
+    sync.expect("select definition->>'hidden_columns' from weir.notes where topic > ''", None)
     assert "rows again" not in sync.weir.log()
 
 
@@ -154,7 +154,7 @@ def a_mask_applies_to_one_of_two_merged_topics(sync):
     sync.source("insert into second values (3, 'a')")
     sync.expect("select a from items", "a", "*", "*")
     assert not sync.weir.trace("copy")
-    sync.expect("select definition->>'hidden_columns' from weir.notes", None)
+    sync.expect("select definition->>'hidden_columns' from weir.notes where topic > ''", None)
 
 
 @full_scenario
@@ -206,6 +206,9 @@ def an_item_of_a_field_list_misses(sync):
 @full_scenario
 def a_later_column_matches_a_pattern_of_a_field_list(sync):
     start(sync, {"field.exclude.list": ["secret_*"]})
+    sync.weir.stop()
+    sync.target("delete from weir.notes where topic > ''")  # the sink still counts as a new one
+    sync.weir.start()
     sync.source("alter table items add secret_key text; update items set secret_key = 'clear'")
     problem(sync, "copy", "the column of topic .* is secret_key")
     assert "secret_key" not in sync.target.columns("items")
@@ -290,7 +293,7 @@ def a_step_of_the_sink_masks_it(sync):
     sync.crash_weir()
     sync.source("insert into items values (2, 'clear')")
     sync.expect("select a from items", "*", "*")
-    sync.expect("select definition->>'hidden_columns' from weir.notes", None)
+    sync.expect("select definition->>'hidden_columns' from weir.notes where topic > ''", None)
 
 
 if __name__ == "__main__":

@@ -69,7 +69,7 @@ def exact_source_with_a_new_prefix_is_no_second_writer(sync):
 def plan_of_a_reset_does_not_take_the_sink_for_another(sync):
     start_items(sync)
     sync.reload(sync.components({"state_schema": "apart"}))
-    sync.expect("select distinct sink from apart.notes", "copy")
+    sync.expect("select distinct sink from apart.notes where topic > ''", "copy")
     assert "3 rows of table public.items are deleted" in reset(sync, "copy")
     recovers(sync, "copy")
 
@@ -80,8 +80,8 @@ def copy_that_is_right_after_a_new_prefix_has_no_problem(sync):
     sync.reload(sync.components({"from": ["next.*"]}, {**PLAIN, "topic.prefix": "next"}))
     sync.records("next.public.items", 3)
     sync.apply("items", "delete from items where id = 1")
-    sync.expect("select definition->>'former_before_xid', definition->>'written' from weir.notes",
-                (None, "true"), (None, "false"))
+    sync.expect("select definition->>'former_before_xid', definition->>'written' from weir.notes "
+                "where topic > ''", (None, "true"), (None, "false"))
     sync.crash_weir()
     # The former topic no longer counts as a second writer of the table.
     with stopped(sync, "shop"):
@@ -318,7 +318,8 @@ def reset_keeps_the_rows_of_a_sink_with_an_application_name(sync):
     for name, schema in (("far", "apart"), ("near", "weir")):
         sync.reload(sync.components() + sync.sink(name, {
             "dsn": sync.target.dsn + "?application_name=mine", "state_schema": schema}))
-        sync.expect(f"select distinct sink from {schema}.notes where sink = '{name}'", name)
+        sync.expect(f"select distinct sink from {schema}.notes where sink = '{name}' "
+                    "and topic > ''", name)
         assert f"the sink {name} also writes it" in reset(sync, "copy")
         sync.expect("select id from items", 1, 2, 3, 99)
 
@@ -327,7 +328,7 @@ def reset_keeps_the_rows_of_a_sink_with_an_application_name(sync):
 def reset_sink_names_the_rows_of_a_sink_that_is_gone(sync):
     start_items(sync)
     sync.reload(sync.components().replace("[sink.copy]", "[sink.next]"))
-    sync.expect("select distinct sink from weir.notes", "copy", "next")
+    sync.expect("select distinct sink from weir.notes where topic > ''", "copy", "next")
     assert "includes the rows of the sink copy" in reset(sync, "next")
     recovers(sync, "next")
 

@@ -151,7 +151,7 @@ def new_topic_behind_a_router_lacks_a_row(sync):
 def new_topic_behind_a_router_has_all_rows(sync):
     follow_a_new_prefix(sync, "insert into items values (4)")
     sync.equal("items")
-    sync.expect("select definition->>'former_before_xid' from weir.notes", None)
+    sync.expect("select definition->>'former_before_xid' from weir.notes where topic > ''", None)
     assert not sync.weir.trace("copy")
 
 

@@ -40,7 +40,8 @@ def cutover_compares_domain_defaults_and_names(sync):
 @full_scenario
 def cutover_finds_views_and_grants_that_a_swap_left_behind(sync):
     sync.both("""create table a(id int primary key); create table b(id int primary key);
-        create view of_a as table a; grant select on a to public""")
+        create view of_a as table a; grant select on a to public;
+        create view joined as select a.id from a left join b using (id)""")
     sync.source("insert into a values (1); insert into b values (2)")
     sync.start(MIRROR).streaming()
     assert "grant" not in sync.verb("cutover", 0)
@@ -50,10 +51,43 @@ def cutover_finds_views_and_grants_that_a_swap_left_behind(sync):
     sync.equal("b")
     text = sync.verb("cutover", 1)
     for part in ("view public.of_a reads public.a instead of public.b",
+                 "view public.joined reads public.a, public.b instead of public.b, public.a",
                  "only the target has the grant SELECT ON public.a TO PUBLIC"):
         assert part in text, (part, text)
     sync.target("create or replace view of_a as table b")
     sync.verb("cutover", 0)
+
+
+@full_scenario
+def a_later_schema_keeps_its_views_and_grants(sync):
+    sync.source("""create table t(id int primary key, x text, y text, n int);
+        create table p(like t including all) partition by list (id);
+        create table p1 partition of p for values in (1); create table p2 partition of p default;
+        insert into t values (1, 'secret', 'open', 5); insert into p table t""")
+    sync.start(MIRROR).streaming()
+    objects = ""
+    for name in "tp":
+        for each in (f"alter table {name} rename x to z; alter table {name} rename y to x;"
+                     f"alter table {name} rename z to y", f"alter table {name} rename n to m",
+                     f"alter table {name} add n int default 7"):
+            sync.source(f"{each}; insert into {name} select max(id) + 1, 'secret' from {name}")
+            sync.equal(name)
+        objects += f"""create view of_{name} as select id, x, n from {name};
+            grant select (x, n) on {name} to public;"""
+    sync.source(objects)
+    sync.weir.kill()
+    columns = "(id int primary key, y text, x text, m int, n int default 7)"
+    sync.target(f"""drop table t, p; drop schema weir cascade; create table t{columns};
+        create table p{columns} partition by list (id);
+        create table p1 partition of p for values in (1); create table p2 partition of p default;
+        {objects}""")
+    sync.weir.start()
+    for name in "tp":
+        sync.equal(name)
+        sync.expect_same(f"table of_{name} order by id")
+    assert "grant" not in sync.verb("cutover", 0)
+    sync.target("revoke select (n) on t from public")
+    assert "lacks the source's grant SELECT (n) ON public.t" in sync.verb("cutover", 0)
 
 
 @full_scenario

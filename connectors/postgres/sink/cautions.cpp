@@ -23,18 +23,6 @@ bool may_round(const target_column& column) {
            ((family == decimal || family == interval) && column.modifier >= 0);
 }
 
-std::string caution_of(const target_column& column, const outline_column& source, bool is_exact) {
-    if (column.is_generated) return "is generated, so the source's values are not written";
-    const auto& type = is_exact ? column.base_type : column.cast_type;
-    if (!may_round(column) || source.base_type().ends_with(type)) return {};
-    // Six digits are the default.
-    if (auto bare = type; bare.contains("(6)") && column.family != type_family::decimal &&
-                          bare.erase(bare.find("(6)"), 3) == source.base_type())
-        return {};
-    return "has the type " + column.base_type + ", which may round the source's " +
-           source.base_type();
-}
-
 // The scale of "numeric(10,2)" or the precision of "time(3)"; the highest value if there is none.
 int digits_of(std::string_view type) {
     const auto end = type.find(')');
@@ -42,6 +30,21 @@ int digits_of(std::string_view type) {
     if (type.starts_with("numeric") && !type.contains(',')) return 0;
     const auto begin = type.find_last_of("(,", end) + 1;
     return base::parse_number<int>(type.substr(begin, end - begin)).value_or(0);
+}
+
+std::string caution_of(const target_column& column, const outline_column& source, bool is_exact) {
+    if (column.is_generated) return "is generated, so the source's values are not written";
+    const auto& type = is_exact ? column.base_type : column.cast_type;
+    if (!may_round(column) || source.base_type().ends_with(type)) return {};
+    if (column.family == type_family::decimal && source.base_type().starts_with("numeric") &&
+        digits_of(source.base_type()) <= digits_of(column.base_type))
+        return {};
+    // Six digits are the default.
+    if (auto bare = type; bare.contains("(6)") && column.family != type_family::decimal &&
+                          bare.erase(bare.find("(6)"), 3) == source.base_type())
+        return {};
+    return "has the type " + column.base_type + ", which may round the source's " +
+           source.base_type();
 }
 
 bool rounds(const target_column& column, std::string_view type) {

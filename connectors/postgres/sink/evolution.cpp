@@ -201,7 +201,7 @@ database_result<evolution_plan> evolve(target_database& database, evolution_inpu
     for (const auto& each : plan.warnings)
         host.warn(each);
     for (const auto& each : plan.updates)
-        plan.steps.push_back({{each}});
+        plan.steps.push_back({{each.update}});
     if (plan.steps.empty()) return plan;
     if (input.table == nullptr) {
         done = database.create_schema(input.name.schema);
@@ -226,6 +226,11 @@ database_result<evolution_plan> evolve(target_database& database, evolution_inpu
             done = drop_from_parents(database, input.name, each.of_parents, host);
     }
     if (!done) return std::unexpected(done.error());
+    for (const auto& each : plan.updates) {
+        const auto uncopied = database.session().query(each.check);
+        if (!uncopied) return std::unexpected(uncopied.error());
+        if (!uncopied->empty()) plan.copied_aliases.erase(each.alias);
+    }
     return plan;
 }
 

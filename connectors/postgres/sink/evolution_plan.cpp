@@ -450,10 +450,55 @@ class evolution_planner {
                "::text::" + stored(each.to->name)->cast_type;
     }
 
+    bool is_preset(std::string_view name) {
+        return stored(name) != nullptr && stored(name)->number != 0 &&
+               stored(name)->number <= in_.preset_number_max;
+    }
+
+    // Whether the table was made from a later schema than the records, which has these renames.
+    bool has_renamed_already(const std::vector<renaming>& all) {
+        std::vector<std::int64_t> before;
+        std::vector<std::int64_t> after;
+        bool has_later_name = false;
+        for (const auto& each : all) {
+            if (stored(each.from)->owner != stored(all.front().from)->owner ||
+                std::ranges::count(in_.before->key, each.from) > 0)
+                return false;
+            if (!is_preset(each.to->name)) continue;
+            has_later_name |= std::ranges::count(all, each.to->name, &renaming::from) == 0;
+            before.push_back(stored(each.from)->number);
+            after.push_back(stored(each.to->name)->number);
+        }
+        // Only the order of the columns shows an exchange of names.
+        return has_later_name || (std::ranges::is_sorted(after) && !std::ranges::is_sorted(before));
+    }
+
+    // Moves only the values, so that views and grants keep their columns.
+    void move_values(const std::vector<renaming>& all) {
+        auto copies = prepare_copies(all);
+        std::vector<std::string> obsolete;
+        for (const auto& each : all) {
+            if (in_.now.find(each.from) != nullptr) continue;
+            if (!is_preset(each.from)) {
+                obsolete.push_back(each.from);
+                continue;
+            }
+            // A later definition adds a column of this name.
+            allow_null(each.from);
+            copies.push_back(quote(each.from) + " = NULL");
+        }
+        const auto& first = all.front().from;
+        add("UPDATE " + (is_shared(first) ? owner_of(first) : in_.table->reference) + " SET " +
+            base::join(copies, ", "));
+        for (const auto& each : obsolete)
+            drop_column(each);
+    }
+
     void rename_columns() {
         auto all = renamings();
         for (const auto& each : all)
             note_change(each.from, each.to->name);
+        if (has_renamed_already(all)) return move_values(all);
         // Names may be exchanged.
         for (auto& each : all) {
             if (all.size() > 1) rename(each, "weir_renaming_" + std::to_string(each.to->number));
@@ -471,19 +516,26 @@ class evolution_planner {
         }
     }
 
-    // Without renames, the new name becomes a new column with the old one's values.
-    void copy_renamed_columns() {
+    // Adds the new names that the table lacks, and returns the assignments that fill all new names.
+    std::vector<std::string> prepare_copies(const std::vector<renaming>& all) {
         std::vector<std::string> copies;
-        for (const auto& each : renamings()) {
+        for (const auto& each : all) {
             if (stored(each.to->name) == nullptr) {
                 auto column = *stored(each.from);
                 column.name = each.to->name;
+                column.number = 0;
                 if (!is_partition_) column.owner.clear();
                 add(alter_ + "ADD COLUMN " + quote(column.name) + " " + column.declared_type);
                 columns_.push_back(std::move(column));
             }
             copies.push_back(copy_of(each));
         }
+        return copies;
+    }
+
+    // Without renames, the new name becomes a new column with the old one's values.
+    void copy_renamed_columns() {
+        const auto copies = prepare_copies(renamings());
         if (!copies.empty())
             add("UPDATE " + in_.table->reference + " SET " + base::join(copies, ", "));
     }
@@ -527,11 +579,12 @@ class evolution_planner {
         if (last->type != column.type) return;
         // Any other alias would overwrite values that only this column has.
         if (earlier != nullptr && earlier->successor != former->name) return;
-        // A default cannot be told from a value that another sink has written.
-        if (earlier == nullptr && existing.has_default) return;
         auto sql = copy_alias(*former, column);
-        if (earlier == nullptr) sql += " WHERE " + quote(column.name) + " IS NULL";
-        out_.updates.push_back(std::move(sql));
+        // A default cannot be told from a value that another sink has written.
+        if (earlier == nullptr) sql += " WHERE " + existing.quoted + " IS NULL";
+        out_.updates.push_back({former->name, std::move(sql),
+                                "SELECT FROM " + in_.table->reference + " WHERE " + former->quoted +
+                                    "::text <> " + existing.quoted + "::text LIMIT 1"});
     }
 
     // The column with the values of a renamed field; null if there is none. If `last` is set, it

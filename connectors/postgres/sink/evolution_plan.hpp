@@ -26,6 +26,13 @@ struct evolution_step {
     std::string of_parents = {};
 };
 
+// The copy of a renamed Avro field into a column that the table already has.
+struct alias_copy {
+    std::string alias;
+    std::string update;
+    std::string check;  // returns a row if the update has left one out
+};
+
 struct evolution_plan {
     std::vector<evolution_step> steps;
     std::vector<std::string> warnings;
@@ -35,7 +42,7 @@ struct evolution_plan {
     std::vector<std::string> displaced_columns;
     // The columns whose values an alias gives to another one, each with the name of that one.
     std::map<std::string, std::string> copied_aliases;
-    std::vector<std::string> updates;  // they follow the steps, and every mode allows them
+    std::vector<alias_copy> updates;  // they follow the steps, and every mode allows them
 };
 
 // What happens if events without a definition have a key that the table has no constraint on.
@@ -63,6 +70,8 @@ struct evolution_input {
     bool has_only_source_rows = false;  // so the source's next read of the table replaces them all
     bool is_only_feed = true;           // no other task or topic of the sink writes the table
     std::map<std::string, std::int64_t> former_numbers = {};  // of the table's columns, at `before`
+    // While old records are replayed: the last attnum that the table had before. Otherwise 0.
+    std::int64_t preset_number_max = 0;
     // Is called with a step that the server has refused, and may attempt it again.
     std::function<database_result<void>(const database_error&, const evolution_attempt&)> force =
         {};

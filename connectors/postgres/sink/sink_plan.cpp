@@ -353,7 +353,7 @@ database_result<void> forget_progress(sql_session& on, const sink_options& optio
     };
     auto sql = "DELETE FROM " + own_rows("offsets") + "; UPDATE " + state_table(options, "sinks") +
                " SET state = 'loading' WHERE sink = " + connection::literal(options.name);
-    if (state.has_notes) sql += "; DELETE FROM " + own_rows("notes");
+    if (state.has_notes) sql += "; DELETE FROM " + own_rows("notes") + " AND topic <> ''";
     for (const auto& each : state.notes) {
         if (!state.topics.dropped.contains(each.topic)) sql += restore_note(options, each, state);
     }

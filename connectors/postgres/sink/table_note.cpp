@@ -21,7 +21,6 @@ void read_schema_notes(const base::json::value& from, table_note& into) {
         return static_cast<std::uint32_t>(each.integer().value_or(0));
     };
     into.awaits_load = from["awaits_load"].is_true();
-    into.began_earlier = from["began_earlier"].is_true();
     into.was_filled = from["filled"].is_true();
     into.removed = from["removed"].string();
     for (const auto& each : from["lost_columns"].items())
@@ -58,7 +57,6 @@ void write_schema_notes(const table_note& note, base::json::value& into) {
         if (!map.empty()) into.set(name, std::move(members));
     };
     if (note.awaits_load) into.set("awaits_load", true);
-    if (note.began_earlier) into.set("began_earlier", true);
     if (note.was_filled) into.set("filled", true);
     if (!note.lost_columns.empty()) into.set("lost_columns", value::array_of(note.lost_columns));
     if (!note.collated_columns.empty())

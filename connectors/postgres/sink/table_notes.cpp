@@ -51,27 +51,29 @@ std::string snapshot_advice(const stored_table& feed, const sink_options& option
 
 database_result<sink_topics> read_sink_topics(sql_session& on, const sink_options& options,
                                               const std::vector<std::string>& inputs) {
-    const auto rows =
-        on.query("SELECT topic, max(next_offset) > 0 AS has_records FROM " +
-                     state_table(options, "offsets") + " WHERE sink = $1 GROUP BY topic",
-                 {options.name});
+    const auto rows = on.query(
+        "SELECT topic FROM " + state_table(options, "offsets") + " WHERE sink = $1 GROUP BY topic",
+        {options.name});
     if (!rows) return std::unexpected(rows.error());
     sink_topics out;
     for (const auto& row : *rows) {
         const auto topic = row.string("topic");
         const auto matches = [&](const auto& input) { return base::glob_matches(input, topic); };
         out.read.insert(topic);
-        out.has_read_records |= row.is_true("has_records");
         if (!inputs.empty() && std::ranges::none_of(inputs, matches)) out.dropped.insert(topic);
     }
     return out;
 }
 
 database_result<void> table_notes::load(const std::function<void(noted_table&)>& on_loaded) {
+    const auto began_earlier = database_.began_earlier();
+    if (!began_earlier) return std::unexpected(began_earlier.error());
+    began_earlier_ = *began_earlier;
     if (!database_.has_notes()) {
         host_.warn("the role cannot create or write " + options_.state_schema +
-                   ".notes, so a table that is emptied while the sink is stopped goes unnoticed; "
-                   "grant CREATE on that schema, or SELECT, INSERT and UPDATE on that table");
+                   ".notes, so a table that is emptied while the sink is stopped goes unnoticed, "
+                   "and so may a wrong item of a field list; grant CREATE on that schema, or "
+                   "SELECT, INSERT and UPDATE on that table");
         return {};
     }
     loaded_at_ms_ = base::steady_ms();
@@ -79,12 +81,10 @@ database_result<void> table_notes::load(const std::function<void(noted_table&)>&
     if (!found) return std::unexpected(found.error());
     const auto topics = read_sink_topics(database_.session(), options_, options_.inputs);
     if (!topics) return std::unexpected(topics.error());
-    began_earlier_ = found->empty() && topics->has_read_records;
     for (auto& each : *found) {
         const bool has_left = topics->dropped.contains(each.topic);
         auto note = table_note::from_json(each.definition);
         const auto name = key_of(each);
-        began_earlier_ |= note.began_earlier;
         if (!note.flaw.empty()) flawed_.insert(name);
         if (has_left && !std::exchange(note.was_left, true)) changed_.insert(name);
         // Behind a router, and for unwrapped rows, find() runs only at a topic's first record, so
@@ -147,7 +147,6 @@ database_result<noted_table*> table_notes::find(const stored_table& feed) {
     const bool had_rows = std::exchange(table.note.has_rows, *filled);
     if (lacks_note || table.stored.target != feed.target) table.note.is_owned = !*filled;
     table.note.is_reset = false;
-    table.note.began_earlier = began_earlier_;
     table.stored = {.topic = feed.topic, .source = feed.source, .target = feed.target};
     changed_.insert(name);
     if (database_.has_notes()) {

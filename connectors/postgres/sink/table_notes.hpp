@@ -15,7 +15,6 @@ namespace weir::connectors::postgres {
 struct sink_topics {
     std::set<std::string> read;     // the topics for which the sink has stored an offset
     std::set<std::string> dropped;  // the read topics that `inputs` no longer matches
-    bool has_read_records = false;
 };
 // With empty `inputs`, no topic counts as dropped.
 database_result<sink_topics> read_sink_topics(sql_session& on, const sink_options& options,
@@ -49,7 +48,7 @@ class table_notes {
         : database_(database), options_(options), host_(host) {}
 
     database_result<void> load(const std::function<void(noted_table&)>& on_loaded);
-    // Whether a release without notes has written for this sink. True if that is not known.
+    // See target_database::began_earlier().
     bool began_earlier() const { return began_earlier_; }
     // The sink has no offset for the topic, and reads it from `first_offset`.
     void begin_topic(const std::string& topic, std::int64_t first_offset);

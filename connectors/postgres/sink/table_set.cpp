@@ -22,6 +22,15 @@ database_result<void> check_names(const table_outline& outline) {
     return {};
 }
 
+// See evolution_input. The first call for a feed notes the number.
+std::int64_t preset_number_max(table_feed& feed, bool is_replayed) {
+    const auto& writer = feed.table->writer;
+    const bool has_columns = writer && !writer->table().columns.empty();
+    if (!feed.preset_number_max)
+        feed.preset_number_max = has_columns ? writer->table().columns.back().number : 0;
+    return is_replayed ? *feed.preset_number_max : 0;
+}
+
 }  // namespace
 
 bool table_set::is_shared(const table_feed& feed) const {
@@ -326,6 +335,7 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
              options_.truncates && options_.deletes && !options_.keeps_history() && is_only_writer,
          .is_only_feed = options_.is_only_task && table.feeds.size() == 1,
          .former_numbers = is_same_table ? note.target_numbers : decltype(note.target_numbers)(),
+         .preset_number_max = preset_number_max(feed, is_replayed(feed, record)),
          .force = std::bind_front(on_refusal_, std::ref(feed))},
         host_);
     if (!plan) return std::unexpected(plan.error());

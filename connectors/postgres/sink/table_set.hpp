@@ -29,11 +29,12 @@ struct sink_table {
 struct table_feed {
     stored_table stored;
     sink_table* table = nullptr;
-    noted_table* noted = nullptr;                 // null until the task uses the feed
-    std::optional<table_outline> outline;         // what the table was last fitted to
-    std::list<row_mapping> mappings;              // the most recently used one first
-    const weir_schema* last_schema = nullptr;     // for tombstones, which have no types
-    std::map<std::string, std::string> defaults;  // the first one of each field in this task
+    noted_table* noted = nullptr;                   // null until the task uses the feed
+    std::optional<table_outline> outline;           // what the table was last fitted to
+    std::list<row_mapping> mappings;                // the most recently used one first
+    const weir_schema* last_schema = nullptr;       // for tombstones, which have no types
+    std::map<std::string, std::string> defaults;    // the first one of each field in this task
+    std::optional<std::int64_t> preset_number_max;  // the table's last attnum at the first fit
     bool has_events = false;
     bool has_warned = false;
     // For schema_follower: what is left to do at a cut.

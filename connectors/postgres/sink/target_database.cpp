@@ -199,6 +199,27 @@ database_result<void> target_database::open_notes() {
     return {};
 }
 
+database_result<bool> target_database::began_earlier() {
+    const auto has_read =
+        "EXISTS (SELECT FROM " + state_ + "offsets WHERE sink = $1 AND next_offset > 0)";
+    auto sql = "SELECT " + has_read + " AS earlier";
+    if (has_notes_) {
+        const auto notes = state_ + "notes";
+        auto done = main_->execute(
+            "INSERT INTO " + notes + " SELECT $1::text, '', '', '', '', '', " +
+                "json_build_object('began_earlier', " + has_read + " AND NOT EXISTS (SELECT FROM " +
+                notes + " WHERE sink = $1)) WHERE NOT EXISTS (SELECT FROM " + notes +
+                " WHERE sink = $1 AND topic = '') ON CONFLICT DO NOTHING",
+            {options_.name});
+        if (!done) return std::unexpected(done.error());
+        sql = "SELECT (definition ->> 'began_earlier')::bool AS earlier FROM " + notes +
+              " WHERE sink = $1 AND topic = ''";
+    }
+    const auto rows = main_->query(sql, {options_.name});
+    if (!rows) return std::unexpected(rows.error());
+    return !rows->empty() && rows->front().is_true("earlier");
+}
+
 database_result<void> target_database::create_tables() {
     if (auto made = create_schema(options_.state_schema); !made) return made;
     const auto create = "CREATE TABLE IF NOT EXISTS " + state_;
@@ -302,6 +323,8 @@ database_result<void> target_database::verify_offsets() {
 }
 
 database_result<void> target_database::set_offsets(std::span<const weir_partition> partitions) {
+    // These offsets must not make a new sink look like one of an earlier release.
+    if (const auto known = began_earlier(); !known) return std::unexpected(known.error());
     stored_offsets wanted;
     for (const auto& each : partitions)
         wanted[{std::string(sdk::view(each.topic)), each.partition}].next = each.offset;
@@ -434,8 +457,9 @@ database_result<bool> can_use_notes(sql_session& on, const std::string& schema) 
 database_result<std::vector<stored_table>> read_stored_tables(sql_session& on,
                                                               const sink_options& options,
                                                               std::string_view from) {
-    const auto found = on.query("SELECT * FROM " + state_table(options, from) + " WHERE sink = $1",
-                                {options.name});
+    const auto found =
+        on.query("SELECT * FROM " + state_table(options, from) + " WHERE sink = $1 AND topic <> ''",
+                 {options.name});
     if (!found) return std::unexpected(found.error());
     std::vector<stored_table> out;
     for (const auto& row : *found) {

@@ -93,6 +93,8 @@ class target_database {
 
     database_result<void> store_table(const stored_table& table, std::string_view into);
     database_result<void> forget_table(const stored_table& table);
+    // Whether a release without notes has written for this sink. The first call stores the answer.
+    database_result<bool> began_earlier();
     bool has_notes() const { return has_notes_; }
 
     // After a lock timeout: who holds locks on the sink's own tables or on these. Empty if unknown.
