@@ -3,6 +3,7 @@ scenarios (sync_pair.py) whose copy differs from the source in one way."""
 import json
 import re
 
+from sync_edits import reset
 from sync_pair import full_scenario, main, scenario
 from sync_schemas import BOOKS, MIRROR, SHELF
 
@@ -88,6 +89,28 @@ def a_later_schema_keeps_its_views_and_grants(sync):
     assert "grant" not in sync.verb("cutover", 0)
     sync.target("revoke select (n) on t from public")
     assert "lacks the source's grant SELECT (n) ON public.t" in sync.verb("cutover", 0)
+
+
+@full_scenario
+def a_reset_keeps_the_later_columns(sync):
+    sync.source("""create table t(id int primary key, a int, gone int);
+        insert into t values (1, 1, 1)""")
+    sync.start(MIRROR).streaming()
+    for each in ("add n int not null default 3", "rename a to b", "add a int", "drop gone",
+                 "add draft int default 8", "rename draft to c", "add d text default 'x'",
+                 "alter d drop default, alter d type int using length(d)"):
+        sync.source(f"alter table t {each}; insert into t select max(id) + 1, 5 from t")
+        sync.equal("t")
+    sync.target("""alter table t alter n set default 3; create index own on t (d);
+        create view v as select a, b, c, n from t""")
+    numbers = "select attname::text, attnum from pg_attribute where attrelid = 't'::regclass " \
+              "and not attisdropped order by 2"
+    before = sync.target(numbers)
+    reset(sync, "copy")
+    sync.source("insert into t select max(id) + 1 from t")
+    sync.equal("t")
+    assert sync.target(numbers) == before
+    sync.expect("select to_regclass('own')::text", "own")
 
 
 @full_scenario

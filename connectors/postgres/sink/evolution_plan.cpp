@@ -54,6 +54,7 @@ class evolution_planner {
           is_exact_(input.before != nullptr && input.before->is_exact && input.now.is_exact) {}
 
     evolution_plan run() {
+        out_.later = in_.later;
         if (in_.table == nullptr) {
             create();
         } else if (in_.mode == evolution_mode::none || in_.mode == evolution_mode::tables ||
@@ -264,6 +265,7 @@ class evolution_planner {
                 !is_key)
                 allow_null(each.name);
         }
+        std::erase_if(out_.later.unused, [&](const auto& name) { return in_.now.find(name); });
         if (in_.before != nullptr) release_columns();
         const bool lacks_new_key = is_exact_ && !is_same_key(in_.before->key, in_.now.key) &&
                                    !in_.table->has_index_for(in_.now.key);
@@ -398,6 +400,10 @@ class evolution_planner {
     void drop_columns() {
         for (const auto& each : in_.before->columns) {
             if (counterpart(each, &in_.now) != nullptr || stored(each.name) == nullptr) continue;
+            if (in_.later.may_keep(*stored(each.name), *in_.table, *in_.before)) {
+                out_.later.unused.insert(each.name);
+                continue;
+            }
             // A rule may hide the column in this table alone.
             if (is_shared(each.name) && std::ranges::count(in_.now.omitted, each.number) > 0)
                 continue;
@@ -450,11 +456,6 @@ class evolution_planner {
                "::text::" + stored(each.to->name)->cast_type;
     }
 
-    bool is_preset(std::string_view name) {
-        return stored(name) != nullptr && stored(name)->number != 0 &&
-               stored(name)->number <= in_.preset_number_max;
-    }
-
     // Whether the table was made from a later schema than the records, which has these renames.
     bool has_renamed_already(const std::vector<renaming>& all) {
         std::vector<std::int64_t> before;
@@ -464,7 +465,10 @@ class evolution_planner {
             if (stored(each.from)->owner != stored(all.front().from)->owner ||
                 std::ranges::count(in_.before->key, each.from) > 0)
                 return false;
-            if (!is_preset(each.to->name)) continue;
+            if (!in_.later.contains(stored(each.to->name))) continue;
+            if (out_.later.unused.contains(each.to->name) &&
+                stored(each.to->name)->declared_type != stored(each.from)->declared_type)
+                return false;
             has_later_name |= std::ranges::count(all, each.to->name, &renaming::from) == 0;
             before.push_back(stored(each.from)->number);
             after.push_back(stored(each.to->name)->number);
@@ -479,11 +483,11 @@ class evolution_planner {
         std::vector<std::string> obsolete;
         for (const auto& each : all) {
             if (in_.now.find(each.from) != nullptr) continue;
-            if (!is_preset(each.from)) {
+            if (!in_.later.contains(stored(each.from))) {
                 obsolete.push_back(each.from);
                 continue;
             }
-            // A later definition adds a column of this name.
+            if (!is_shared(each.from)) out_.later.unused.insert(each.from);
             allow_null(each.from);
             copies.push_back(quote(each.from) + " = NULL");
         }
@@ -499,6 +503,10 @@ class evolution_planner {
         for (const auto& each : all)
             note_change(each.from, each.to->name);
         if (has_renamed_already(all)) return move_values(all);
+        for (const auto& each : all) {
+            if (out_.later.unused.erase(each.to->name) > 0 && stored(each.to->name) != nullptr)
+                drop_column(each.to->name);
+        }
         // Names may be exchanged.
         for (auto& each : all) {
             if (all.size() > 1) rename(each, "weir_renaming_" + std::to_string(each.to->number));
@@ -614,7 +622,8 @@ class evolution_planner {
         const auto& existing = *stored(column.name);
         auto type = existing.cast_type;
         // A relative may have added it with a type that the source has changed since.
-        if (in_.mode == evolution_mode::mirror && is_shared(column.name) &&
+        const bool is_of_relative = in_.mode == evolution_mode::mirror && is_shared(column.name);
+        if ((is_of_relative || out_.later.unused.contains(column.name)) &&
             existing.declared_type != in_.type_of(column)) {
             retype({.name = column.name, .type = existing.declared_type}, column);
             type = in_.type_of(column);

@@ -3,8 +3,7 @@
 
 #include <functional>
 
-#include "connectors/postgres/sink/outline.hpp"
-#include "connectors/postgres/sink/target_table.hpp"
+#include "connectors/postgres/sink/later_columns.hpp"
 
 namespace weir::connectors::postgres {
 
@@ -43,6 +42,7 @@ struct evolution_plan {
     // The columns whose values an alias gives to another one, each with the name of that one.
     std::map<std::string, std::string> copied_aliases;
     std::vector<alias_copy> updates;  // they follow the steps, and every mode allows them
+    later_columns later;              // after the steps
 };
 
 // What happens if events without a definition have a key that the table has no constraint on.
@@ -70,8 +70,7 @@ struct evolution_input {
     bool has_only_source_rows = false;  // so the source's next read of the table replaces them all
     bool is_only_feed = true;           // no other task or topic of the sink writes the table
     std::map<std::string, std::int64_t> former_numbers = {};  // of the table's columns, at `before`
-    // While old records are replayed: the last attnum that the table had before. Otherwise 0.
-    std::int64_t preset_number_max = 0;
+    later_columns later = {};
     // Is called with a step that the server has refused, and may attempt it again.
     std::function<database_result<void>(const database_error&, const evolution_attempt&)> force =
         {};

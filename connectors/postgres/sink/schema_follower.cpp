@@ -217,6 +217,7 @@ database_result<void> schema_follower::follow_rename(table_feed& feed, const tab
         if (note.origin != origin || !former->table->writer) continue;
         done = as_obstacle(rename_table(database_, {former->table->name, feed.table->name}, host_));
         feed.outline = former->outline;
+        feed.later = std::exchange(former->later, {});
         feed.noted->note = note;
         feed.noted->note.writer.clear();
         feed.noted->began_empty = former->noted->began_empty;
@@ -610,6 +611,9 @@ database_result<void> schema_follower::settle(const topic_loads& loads) {
     const auto began_ms = base::steady_ms();
     const auto feeds = tables_.all_feeds();
     database_result<void> done;
+    for (auto* each : feeds) {
+        if (done) done = tables_.drop_unused_columns(*each);
+    }
     // A table may fit its parent only after the parts of both have changed.
     for (int pass = 0; done && pass < 2; ++pass) {
         obstacle_.clear();

@@ -22,15 +22,6 @@ database_result<void> check_names(const table_outline& outline) {
     return {};
 }
 
-// See evolution_input. The first call for a feed notes the number.
-std::int64_t preset_number_max(table_feed& feed, bool is_replayed) {
-    const auto& writer = feed.table->writer;
-    const bool has_columns = writer && !writer->table().columns.empty();
-    if (!feed.preset_number_max)
-        feed.preset_number_max = has_columns ? writer->table().columns.back().number : 0;
-    return is_replayed ? *feed.preset_number_max : 0;
-}
-
 }  // namespace
 
 bool table_set::is_shared(const table_feed& feed) const {
@@ -296,12 +287,11 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
     if (auto flushed = flush(table); !flushed) return flushed;
     const auto known = outline_before(feed, now);
     const auto before = known.value_or(table_outline());
-    const bool knows_before = known.has_value();
     if (!table.writer && !feed.stored.definition.empty())
         host_.warn("table " + table.name.text() +
                    " is gone with its rows; to get them again, run weir snapshot");
     const bool has_other_key =
-        table.writer && knows_before && before.key != now.key &&
+        table.writer && known && before.key != now.key &&
         (now.is_view || (feed.has_events && feed.noted->is_copy &&
                          table.writer->table().index_for(now.key) == nullptr));
     const auto is_empty = has_other_key ? has_no_rows(table) : false;
@@ -312,7 +302,7 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
     const bool is_first_load = has_other_key && now.is_view && feed.noted->began_empty;
     const auto are_rows_uncommitted = is_first_load ? has_only_own_rows(table) : false;
     if (!are_rows_uncommitted) return std::unexpected(are_rows_uncommitted.error());
-    const auto shard = table.writer && knows_before && now.is_exact ? shard_of(feed) : "";
+    const auto shard = table.writer && known && now.is_exact ? shard_of(feed) : "";
     if (!shard) return std::unexpected(shard.error());
     const auto& note = feed.noted->note;
     const bool is_only_writer = !is_shared(feed) && !note.has_several_writers && shard->empty();
@@ -321,7 +311,7 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
         database_,
         {.name = table.name,
          .table = table.writer ? &table.writer->table() : nullptr,
-         .before = knows_before ? &before : nullptr,
+         .before = known ? &before : nullptr,
          .now = now,
          .mode = options_.evolution,
          .type_of = {},
@@ -335,11 +325,12 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
              options_.truncates && options_.deletes && !options_.keeps_history() && is_only_writer,
          .is_only_feed = options_.is_only_task && table.feeds.size() == 1,
          .former_numbers = is_same_table ? note.target_numbers : decltype(note.target_numbers)(),
-         .preset_number_max = preset_number_max(feed, is_replayed(feed, record)),
+         .later = feed.later,
          .force = std::bind_front(on_refusal_, std::ref(feed))},
         host_);
     if (!plan) return std::unexpected(plan.error());
     shared_changes_ = std::move(plan->shared_changes);
+    feed.later = std::move(plan->later);
     for (const auto& each : plan->displaced_columns)
         notes_.note_displaced_column(*feed.noted, each);
     if (keys == key_change::may_delete_rows) {
@@ -517,6 +508,10 @@ database_result<row_mapping*> table_set::add_mapping(table_feed& feed, record_sh
 table_set::shared_changes table_set::define(table_feed& feed, table_outline outline,
                                             std::string definition, const weir_record& record) {
     const bool creates_table = !feed.table->writer;
+    const bool is_first = !std::exchange(feed.has_definition, true) && feed.noted->may_begin_load;
+    if (is_first && !creates_table && is_replayed(feed, record))
+        feed.later = later_columns_of(feed.table->writer->table(),
+                                      as_configured(outline, options_, feed.stored.topic));
     auto done = refuse_loop(feed, record);
     if (done) done = fit(feed, outline, record);
     if (!options_.mirrors() && done && feed.table->writer && outline.parts) {
@@ -537,6 +532,30 @@ table_set::shared_changes table_set::define(table_feed& feed, table_outline outl
     if (done) done = remember(feed, std::move(outline), std::move(definition));
     if (!done) return std::unexpected(done.error());
     return std::exchange(shared_changes_, {});
+}
+
+database_result<void> table_set::drop_unused_columns(table_feed& feed) {
+    const auto later = std::exchange(feed.later, {});
+    if (later.unused.empty() || !feed.outline) return {};
+    auto& table = *feed.table;
+    auto done = flush_all();
+    if (done) done = refresh(table);
+    if (!done || !table.writer) return done;
+    const auto now = as_configured(*feed.outline, options_, feed.stored.topic);
+    const auto before = with_unused(now, later);
+    const auto plan = evolve(database_,
+                             {.name = table.name,
+                              .table = &table.writer->table(),
+                              .before = &before,
+                              .now = now,
+                              .mode = options_.evolution,
+                              .type_of = {},
+                              .has_events = true,
+                              .keeps_history = options_.keeps_history(),
+                              .force = std::bind_front(on_refusal_, std::ref(feed))},
+                             host_);
+    if (!plan) return std::unexpected(plan.error());
+    return reload(table);
 }
 
 database_result<void> table_set::begin_load(table_feed& feed) {

@@ -29,12 +29,13 @@ struct sink_table {
 struct table_feed {
     stored_table stored;
     sink_table* table = nullptr;
-    noted_table* noted = nullptr;                   // null until the task uses the feed
-    std::optional<table_outline> outline;           // what the table was last fitted to
-    std::list<row_mapping> mappings;                // the most recently used one first
-    const weir_schema* last_schema = nullptr;       // for tombstones, which have no types
-    std::map<std::string, std::string> defaults;    // the first one of each field in this task
-    std::optional<std::int64_t> preset_number_max;  // the table's last attnum at the first fit
+    noted_table* noted = nullptr;                 // null until the task uses the feed
+    std::optional<table_outline> outline;         // what the table was last fitted to
+    std::list<row_mapping> mappings;              // the most recently used one first
+    const weir_schema* last_schema = nullptr;     // for tombstones, which have no types
+    std::map<std::string, std::string> defaults;  // the first one of each field in this task
+    later_columns later;                          // until the commit
+    bool has_definition = false;                  // from a record of this task
     bool has_events = false;
     bool has_warned = false;
     // For schema_follower: what is left to do at a cut.
@@ -98,6 +99,8 @@ class table_set {
     using shared_changes = database_result<std::vector<shared_column_change>>;
     shared_changes define(table_feed& feed, table_outline outline, std::string definition,
                           const weir_record& record);
+    // Before the commit; see later_columns.
+    database_result<void> drop_unused_columns(table_feed& feed);
     // Before a row of a load that has no condition.
     database_result<void> begin_load(table_feed& feed);
     database_result<void> truncate(table_feed& feed, const weir_record& record);
