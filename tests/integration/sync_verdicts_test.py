@@ -92,6 +92,35 @@ def a_later_schema_keeps_its_views_and_grants(sync):
 
 
 @full_scenario
+def a_replay_into_a_later_schema_gets_every_value(sync):
+    partitions = "create table p1 partition of p for values in (1, 2);"
+    third = "create table p3 partition of p for values in (3);"
+    sync.source(f"""create table p(id int primary key, n int) partition by list (id); {partitions}
+        create table t(id int primary key, x int not null);
+        create table s(id int primary key, n int); create table w(id int, x date, y timestamp);
+        alter table w replica identity full; insert into w values (1, '2020-01-01', now());
+        insert into p values (1, 1); insert into t values (1, 1); insert into s values (1, 5)""")
+    sync.start(MIRROR).streaming()
+    sync.source(f"""alter table p rename n to m; {third} insert into p values (3, 42);
+        insert into p values (2, 2); alter table t drop x, add x int; insert into t values (2, 2);
+        alter table s rename n to m; insert into s values (2, 6); alter table w rename x to z;
+        alter table w rename y to x; alter table w rename z to y; insert into w values (2)""")
+    sync.equal("s")
+    sync.source("alter table s add n serial; insert into s values (3, 7)")
+    for name in "ptsw":
+        sync.equal(name)
+    sync.weir.kill()
+    sync.target(f"""drop table p, t, s, w; drop schema weir cascade;
+        create table p(id int primary key, m int) partition by list (id); {partitions} {third}
+        create table t(id int primary key, x int not null, own int);
+        create table s(id int primary key, m int, n serial);
+        create table w(id int, y timestamp, x date)""")
+    sync.weir.start()
+    for columns, name in (("m", "p"), ("x", "t"), ("m, n", "s"), ("x, y", "w")):
+        sync.expect_same(f"select id, {columns} from {name} order by id")
+
+
+@full_scenario
 def a_reset_keeps_the_later_columns(sync):
     sync.source("""create table t(id int primary key, a int, gone int);
         insert into t values (1, 1, 1)""")

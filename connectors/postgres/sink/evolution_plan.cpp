@@ -461,6 +461,7 @@ class evolution_planner {
         std::vector<std::int64_t> before;
         std::vector<std::int64_t> after;
         bool has_later_name = false;
+        bool has_types = true;
         for (const auto& each : all) {
             if (stored(each.from)->owner != stored(all.front().from)->owner ||
                 std::ranges::count(in_.before->key, each.from) > 0)
@@ -470,11 +471,26 @@ class evolution_planner {
                 stored(each.to->name)->declared_type != stored(each.from)->declared_type)
                 return false;
             has_later_name |= std::ranges::count(all, each.to->name, &renaming::from) == 0;
+            has_types &= stored(each.to->name)->declared_type == in_.type_of(*each.to);
             before.push_back(stored(each.from)->number);
             after.push_back(stored(each.to->name)->number);
         }
-        // Only the order of the columns shows an exchange of names.
-        return has_later_name || (std::ranges::is_sorted(after) && !std::ranges::is_sorted(before));
+        // Only the order and the types of the columns show an exchange of names.
+        return has_later_name ||
+               (has_types && std::ranges::is_sorted(after) && !std::ranges::is_sorted(before));
+    }
+
+    // A relative that the source made after the renames has its rows under the new names.
+    std::string update_of(const std::vector<renaming>& all, const std::string& assignments) {
+        const auto& first = all.front().from;
+        if (!is_shared(first)) return "UPDATE " + in_.table->reference + " SET " + assignments;
+        const auto has_value = [](const renaming& each) {
+            return quote(each.from) + " IS NOT NULL";
+        };
+        return "UPDATE " + owner_of(first) + " SET " + assignments + " WHERE " +
+               (is_partition_
+                    ? "tableoid <> ALL ('{" + base::join(in_.newer_partitions, ",") + "}')"
+                    : base::join(all, " OR ", has_value));
     }
 
     // Moves only the values, so that views and grants keep their columns.
@@ -483,7 +499,7 @@ class evolution_planner {
         std::vector<std::string> obsolete;
         for (const auto& each : all) {
             if (in_.now.find(each.from) != nullptr) continue;
-            if (!in_.later.contains(stored(each.from))) {
+            if (!in_.later.contains(stored(each.from)) || !can_be_null(*stored(each.from))) {
                 obsolete.push_back(each.from);
                 continue;
             }
@@ -491,9 +507,7 @@ class evolution_planner {
             allow_null(each.from);
             copies.push_back(quote(each.from) + " = NULL");
         }
-        const auto& first = all.front().from;
-        add("UPDATE " + (is_shared(first) ? owner_of(first) : in_.table->reference) + " SET " +
-            base::join(copies, ", "));
+        add(update_of(all, base::join(copies, ", ")));
         for (const auto& each : obsolete)
             drop_column(each);
     }
@@ -590,9 +604,13 @@ class evolution_planner {
         auto sql = copy_alias(*former, column);
         // A default cannot be told from a value that another sink has written.
         if (earlier == nullptr) sql += " WHERE " + existing.quoted + " IS NULL";
+        // Without a default, a value beside a null is that of another writer.
+        const auto* differs = existing.has_default || existing.is_required
+                                  ? "::text IS DISTINCT FROM "
+                                  : "::text <> ";
         out_.updates.push_back({former->name, std::move(sql),
                                 "SELECT FROM " + in_.table->reference + " WHERE " + former->quoted +
-                                    "::text <> " + existing.quoted + "::text LIMIT 1"});
+                                    differs + existing.quoted + "::text LIMIT 1"});
     }
 
     // The column with the values of a renamed field; null if there is none. If `last` is set, it
@@ -628,6 +646,7 @@ class evolution_planner {
             retype({.name = column.name, .type = existing.declared_type}, column);
             type = in_.type_of(column);
         }
+        if (out_.later.unused.contains(column.name) && !column.missing) allow_null(column.name);
         if (existing.is_generated || existing.is_always_identity ||
             (existing.is_required && !column.missing))
             return;

@@ -9,11 +9,13 @@ bool later_columns::may_keep(const target_column& column, const target_table& ta
                              const table_outline& before) const {
     // Relatives share the column, and their definitions arrive one by one.
     if (!contains(&column) || !column.owner.empty() || table.has_children) return false;
-    // Rows must be able to omit it, and to get its values later. A domain may forbid null.
     const auto* key = table.primary_key();
-    return !column.is_always_identity && column.declared_type == column.base_type &&
-           std::ranges::count(before.key, column.name) == 0 &&
+    return can_be_null(column) && std::ranges::count(before.key, column.name) == 0 &&
            (key == nullptr || std::ranges::count(key->columns, column.name) == 0);
+}
+
+bool can_be_null(const target_column& column) {
+    return column.sequence.empty() && column.declared_type == column.base_type;
 }
 
 later_columns later_columns_of(const target_table& table, const table_outline& first) {

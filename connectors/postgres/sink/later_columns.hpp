@@ -22,6 +22,9 @@ struct later_columns {
                   const table_outline& before) const;
 };
 
+// Whether the column takes nulls once it has no NOT NULL. A domain may forbid them.
+bool can_be_null(const target_column& column);
+
 // For the first definition in a topic.
 later_columns later_columns_of(const target_table& table, const table_outline& first);
 

@@ -22,6 +22,13 @@ database_result<void> check_names(const table_outline& outline) {
     return {};
 }
 
+// Empty if the user has replaced the table since its last definition.
+std::map<std::string, std::int64_t> former_numbers_of(const table_feed& feed) {
+    const auto& writer = feed.table->writer;
+    if (!writer || writer->table().id != feed.noted->note.target_id) return {};
+    return feed.noted->note.target_numbers;
+}
+
 }  // namespace
 
 bool table_set::is_shared(const table_feed& feed) const {
@@ -306,28 +313,27 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
     if (!shard) return std::unexpected(shard.error());
     const auto& note = feed.noted->note;
     const bool is_only_writer = !is_shared(feed) && !note.has_several_writers && shard->empty();
-    const bool is_same_table = table.writer && table.writer->table().id == note.target_id;
-    auto plan = evolve(
-        database_,
-        {.name = table.name,
-         .table = table.writer ? &table.writer->table() : nullptr,
-         .before = known ? &before : nullptr,
-         .now = now,
-         .mode = options_.evolution,
-         .type_of = {},
-         .parent = *parent ? &**parent : nullptr,
-         .is_empty = *is_empty,
-         .keys = keys,
-         .are_rows_uncommitted = *are_rows_uncommitted,
-         .has_events = feed.has_events,
-         .keeps_history = options_.keeps_history(),
-         .has_only_source_rows =
-             options_.truncates && options_.deletes && !options_.keeps_history() && is_only_writer,
-         .is_only_feed = options_.is_only_task && table.feeds.size() == 1,
-         .former_numbers = is_same_table ? note.target_numbers : decltype(note.target_numbers)(),
-         .later = feed.later,
-         .force = std::bind_front(on_refusal_, std::ref(feed))},
-        host_);
+    auto plan = evolve(database_,
+                       {.name = table.name,
+                        .table = table.writer ? &table.writer->table() : nullptr,
+                        .before = known ? &before : nullptr,
+                        .now = now,
+                        .mode = options_.evolution,
+                        .type_of = {},
+                        .parent = *parent ? &**parent : nullptr,
+                        .is_empty = *is_empty,
+                        .keys = keys,
+                        .are_rows_uncommitted = *are_rows_uncommitted,
+                        .has_events = feed.has_events,
+                        .keeps_history = options_.keeps_history(),
+                        .has_only_source_rows = options_.truncates && options_.deletes &&
+                                                !options_.keeps_history() && is_only_writer,
+                        .is_only_feed = options_.is_only_task && table.feeds.size() == 1,
+                        .former_numbers = former_numbers_of(feed),
+                        .later = feed.later,
+                        .newer_partitions = newer_partitions(feed),
+                        .force = std::bind_front(on_refusal_, std::ref(feed))},
+                       host_);
     if (!plan) return std::unexpected(plan.error());
     shared_changes_ = std::move(plan->shared_changes);
     feed.later = std::move(plan->later);
@@ -345,6 +351,18 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
     }
     if (table.writer && !is_shared(feed)) note_types(feed, {before, now}, *plan);
     return {};
+}
+
+std::vector<std::string> table_set::newer_partitions(const table_feed& feed) {
+    std::vector<std::string> out;
+    if (feed.later.number_max == 0 || !feed.table->writer ||
+        feed.table->writer->table().root.empty())
+        return out;
+    for (const auto* each : all_feeds()) {
+        if (each != &feed && each->outline && each->outline->awaits_siblings && each->table->writer)
+            out.push_back(std::to_string(each->table->writer->table().id));
+    }
+    return out;
 }
 
 // Nothing if the table may have been fitted to other records.

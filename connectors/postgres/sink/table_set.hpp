@@ -128,6 +128,7 @@ class table_set {
     void forget_unsure_defaults(table_feed& feed, table_outline& outline);
     std::optional<table_outline> outline_before(const table_feed& feed,
                                                 const table_outline& now) const;
+    std::vector<std::string> newer_partitions(const table_feed& feed);
     std::string find_exposure(const table_feed& feed, const table_outline& outline) const;
     void note_types(table_feed& feed, const outline_change& change, const evolution_plan& plan);
     database_result<void> fit(table_feed& feed, const table_outline& outline,
