@@ -121,6 +121,18 @@ def a_replay_into_a_later_schema_gets_every_value(sync):
 
 
 @full_scenario
+def a_later_schema_with_another_key_names_the_remedy(sync):
+    sync.source("create table t(h int primary key); insert into t values (1)")
+    sync.start(MIRROR).streaming()
+    sync.source("alter table t rename h to id; insert into t values (2)")
+    sync.equal("t")
+    sync.weir.kill()
+    sync.target("drop table t; drop schema weir cascade; create table t(id int primary key)")
+    sync.weir.start()
+    sync.problem("lacks a key column of the first records")
+
+
+@full_scenario
 def a_reset_keeps_the_later_columns(sync):
     sync.source("""create table t(id int primary key, a int, gone int);
         insert into t values (1, 1, 1)""")

@@ -498,12 +498,14 @@ class evolution_planner {
         auto copies = prepare_copies(all);
         std::vector<std::string> obsolete;
         for (const auto& each : all) {
+            const bool stays =
+                in_.later.contains(stored(each.from)) && can_be_null(*stored(each.from));
+            if (stays && !is_shared(each.from)) out_.later.unused.insert(each.from);
             if (in_.now.find(each.from) != nullptr) continue;
-            if (!in_.later.contains(stored(each.from)) || !can_be_null(*stored(each.from))) {
+            if (!stays) {
                 obsolete.push_back(each.from);
                 continue;
             }
-            if (!is_shared(each.from)) out_.later.unused.insert(each.from);
             allow_null(each.from);
             copies.push_back(quote(each.from) + " = NULL");
         }

@@ -29,6 +29,13 @@ std::map<std::string, std::int64_t> former_numbers_of(const table_feed& feed) {
     return feed.noted->note.target_numbers;
 }
 
+std::string later_key_obstacle(const table_feed& feed) {
+    return "table " + feed.table->name.text() +
+           " lacks a key column of the first records in topic " + feed.stored.topic +
+           "; if its schema is newer than those, delete the source's topics, and reset "
+           "the source and then this sink; otherwise add the column with a unique constraint";
+}
+
 }  // namespace
 
 bool table_set::is_shared(const table_feed& feed) const {
@@ -505,6 +512,12 @@ database_result<row_mapping*> table_set::add_mapping(table_feed& feed, record_sh
         return is_odd_key ? bad_record(text) : obstacle(text);
     }
     if (shape.only_deletes) key.clear();
+    const auto is_added = [&](const std::string& name) {
+        return !feed.later.contains(&table.columns[*table.index_of(name)]);
+    };
+    if (feed.later.number_max != 0 && !table.has_index_for(key) &&
+        std::ranges::any_of(key, is_added))
+        return obstacle(later_key_obstacle(feed));
     const auto obstacles = table.obstacles({key, feed.has_events}, options_);
     if (!obstacles.empty())
         return is_odd_key ? bad_record(obstacles[0]) : obstacle(base::join(obstacles, " "));
