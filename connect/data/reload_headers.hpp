@@ -27,6 +27,9 @@ inline constexpr std::string_view redefined_header = "__weir.redefined";
 inline constexpr std::string_view all_rows = "\n";
 // On a definition that may overtake the records of other topics, because no cut covers it.
 inline constexpr std::string_view unordered_header = "__weir.unordered";
+// As the last header of a record that Connect may have written before a takeover. The worker
+// removes the header, and skips the record if the topic has it.
+inline constexpr std::string_view maybe_written_header = "__weir.maybe_written";
 
 // Whether a truncate event begins a snapshot. The event of a TRUNCATE statement has a transaction.
 inline bool begins_snapshot(const value& truncate) {

@@ -140,6 +140,13 @@ void record_encoder::push(const kafka::record& what, const weir_schema* key_sche
     key_schemas_.push_back(key_schema);
 }
 
+void record_encoder::drop_last() {
+    const auto& last = out_.back();
+    out_bytes_ -= (last.key ? last.key->size() : 0) + (last.value ? last.value->size() : 0);
+    out_.pop_back();
+    key_schemas_.pop_back();
+}
+
 errors::origin record_encoder::origin_of(const weir_record& from) const {
     const auto own = data::view(from.topic);
     return {.topic = own.empty() ? std::string_view(component_.topic) : own,

@@ -46,6 +46,7 @@ class record_encoder {
     std::expected<void, errors::failure> encode(const weir_record& from);
     // Adds the record, as it came from the connector, to out() as a dead letter.
     void add_dead_letter(const weir_record& from, const errors::failure& why);
+    void drop_last();
     // Where it was meant to go.
     errors::origin origin_of(const weir_record& from) const;
     // The name that the transforms give a topic; empty if they drop its records.

@@ -6,6 +6,7 @@
 
 #include "base/log.hpp"
 #include "base/time/clock.hpp"
+#include "connect/data/reload_headers.hpp"
 #include "connect/errors/verdict.hpp"
 #include "connect/kafka/short_timeouts.hpp"
 #include "connect/pipeline/mask_reach.hpp"
@@ -34,6 +35,16 @@ constexpr std::int64_t blocked_ms_min = 5000;
 // The least time from one small transaction, or one small batch, to the next (README.md).
 constexpr std::chrono::microseconds transaction_pace{5500};
 constexpr std::chrono::microseconds batch_pace{1000};
+
+bool has_takeover_mark(const weir_record& record) {
+    return record.header_count > 0 && record.headers != nullptr &&
+           data::view(record.headers[record.header_count - 1].key) == data::maybe_written_header;
+}
+
+weir_record without_last_header(weir_record record) {
+    --record.header_count;
+    return record;
+}
 
 class source_run {
   public:
@@ -224,7 +235,15 @@ class source_run {
         std::uint32_t reported = 0;  // bad records up to here are logged and counted
         for (std::uint32_t next = 0; next < batch.record_count;) {
             const auto& record = batch.records[next++];
-            auto encoded = encoder_.encode(record);
+            const auto count = encoder_.out().size();
+            const bool may_be_written = has_takeover_mark(record);
+            auto encoded = may_be_written ? encoder_.encode(without_last_header(record))
+                                          : encoder_.encode(record);
+            if (may_be_written && encoder_.out().size() > count) [[unlikely]] {
+                const auto is_written = keys_.has_written(encoder_.out().back());
+                if (!is_written) return std::unexpected(is_written.error());
+                if (*is_written) encoder_.drop_last();
+            }
             if (encoded) continue;
             auto& failed = encoded.error();
             if (!failed.is_of_registry) {

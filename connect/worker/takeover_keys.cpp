@@ -28,6 +28,23 @@ data::typed_columns columns_of(const weir_schema* key) {
     return {{"", data::column_type_of(*key)}};
 }
 
+// Visits the last records of one partition after another, until `is_done`.
+read_result scan_ends(const task_setup& setup, cut_input& cluster, const kafka::topic_info& topic,
+                      const std::function<bool(const kafka::message&)>& visit,
+                      const std::function<bool()>& is_done) {
+    for (const auto each : topic.partitions) {
+        const auto range = offsets_of(cluster, {topic.name, each});
+        if (!range) return std::unexpected(range.error());
+        auto scanned = scan_records(setup, cluster,
+                                    {.from = {topic.name, each},
+                                     .begin = range->end - sample_offsets,
+                                     .open_wait_ms = open_wait_ms},
+                                    visit);
+        if (!scanned || is_done()) return scanned;
+    }
+    return {};
+}
+
 }  // namespace
 
 write_result takeover_keys::compare(cut_input& cluster, const kafka::topic_info& topic,
@@ -50,22 +67,14 @@ write_result takeover_keys::compare(cut_input& cluster, const kafka::topic_info&
         has_same_form |= difference.empty();
         return !has_own_record;
     };
-    for (const auto each : topic.partitions) {
-        const auto range = offsets_of(cluster, {topic.name, each});
-        if (!range) return std::unexpected(range.error());
-        auto scanned = scan_records(setup_, cluster,
-                                    {.from = {topic.name, each},
-                                     .begin = range->end - sample_offsets,
-                                     .open_wait_ms = open_wait_ms},
-                                    visit);
-        if (!scanned && scanned.error().is_denied) {
-            base::log_warn("{}: may not read {}, so its keys are not compared with Connect's",
-                           task_name(setup_), topic.name);
-            return {};
-        }
-        if (!scanned || has_own_record) return scanned;
-        if (has_same_form) break;
+    auto scanned =
+        scan_ends(setup_, cluster, topic, visit, [&] { return has_own_record || has_same_form; });
+    if (!scanned && scanned.error().is_denied) {
+        base::log_warn("{}: may not read {}, so its keys are not compared with Connect's",
+                       task_name(setup_), topic.name);
+        return {};
     }
+    if (!scanned || has_own_record) return scanned;
     if (has_same_form) difference = notations.difference();
     if (difference.empty()) return {};
     return std::unexpected(cannot_heal(fmt::format(
@@ -74,6 +83,26 @@ write_result takeover_keys::compare(cut_input& cluster, const kafka::topic_info&
         "in Connect, and message.key.columns if the columns differ. If the table's key was "
         "altered, or to accept the new keys, remove start_offsets",
         topic.name, difference)));
+}
+
+std::expected<bool, run_end> takeover_keys::has_written(const kafka::record& own) const {
+    // Without a key, a tombstone deletes nothing.
+    if (!own.key) return true;
+    cut_input cluster(setup_, nullptr);
+    if (auto connected = cluster.connect(); !connected) return std::unexpected(connected.error());
+    const auto topics = cluster.list_topics();
+    if (!topics) return std::unexpected(may_heal("the cluster does not list its topics"));
+    const auto topic = std::ranges::find(*topics, own.topic, &kafka::topic_info::name);
+    if (topic == topics->end()) return false;
+    bool is_written = false;
+    const auto visit = [&](const kafka::message& stored) {
+        if (stored.key && std::ranges::equal(*stored.key, *own.key))
+            is_written = stored.value.has_value() == own.value.has_value();
+        return true;
+    };
+    const auto scanned = scan_ends(setup_, cluster, *topic, visit, [] { return false; });
+    if (!scanned && !scanned.error().is_denied) return std::unexpected(scanned.error());
+    return is_written;
 }
 
 write_result takeover_keys::check(const weir_batch& batch, const record_encoder& encoder) {

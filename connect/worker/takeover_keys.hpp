@@ -1,5 +1,6 @@
 // takeover_keys: stops a source that began at Connect's offsets before it writes keys in another
-// form than Connect did. Blocks at the first key of each topic; belongs to the thread of the run.
+// form than Connect did, and finds the records that Connect has already written. Blocks at the
+// first key of each topic; belongs to the thread of the run.
 #pragma once
 
 #include <set>
@@ -19,6 +20,8 @@ class takeover_keys {
     void start(std::int64_t takeover_ms) { takeover_ms_ = takeover_ms; }
     // `encoder` holds the records of `batch`, as they would be written.
     write_result check(const weir_batch& batch, const record_encoder& encoder);
+    // Whether the topic's last record with this key is of the same kind: a tombstone, or none.
+    std::expected<bool, run_end> has_written(const kafka::record& own) const;
 
   private:
     write_result compare(cut_input& cluster, const kafka::topic_info& topic,

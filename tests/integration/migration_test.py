@@ -136,6 +136,33 @@ def other_keys(table="create table t (id int primary key)",
             await_equal(lambda: changes(broker.address, "shop"), [("c", 2), ("c", third)])
 
 
+def stop_within_a_key_change():
+    """Connect has written the first one, two or three records of the change."""
+    records = [('{"id":1}', '{"op":"d"}'), ('{"id":1}', None), ('{"id":2}', '{"op":"c"}')]
+    with Postgres() as database, Node() as broker:
+        database.sql("create table t (id int primary key); insert into t values (1);"
+                     "create publication p for table t")
+        for count in (1, 2, 3):
+            database.sql(f"select pg_create_logical_replication_slot('s{count}', 'pgoutput')")
+            produce(broker.address, {f"s{count}.public.t": records[:count]})
+        transaction = database.value("update t set id = 2 returning txid_current()")
+        last = lsn(database.value("""select lsn from pg_logical_slot_peek_binary_changes(
+            's1', null, null, 'proto_version', '1', 'publication_names', 'p')
+            where get_byte(data, 0) = ascii('U')"""))
+        database.sql("insert into t values (3)")
+
+        def written(count):
+            found = list(read_to_end(broker.address, f"s{count}.public.t", 1, fetch_wait_max_ms=10))
+            assert not any("__weir.maybe" in str(each.headers()) for each in found)
+            return [(json.loads(each.key())["id"], each.value() and json.loads(each.value())["op"])
+                    for each in found]
+        with Worker("".join(capture(database, f"s{count}", last, lsn_proc=last, txId=transaction)
+                            for count in (1, 2, 3)), broker.address):
+            for count in (1, 2, 3):
+                await_equal(lambda count=count: written(count),
+                            [(1, "d"), (1, None), (2, "c"), (3, "c")])
+
+
 def other_notation():
     """Connect had decimal.handling.mode = string."""
     other_keys("create table t (id numeric(10, 2) primary key)", '{"id":"2.00"}', "ASw=")
@@ -249,5 +276,5 @@ def debezium_under_load():
 
 if __name__ == "__main__":
     needs_postgres()
-    run_scenarios([start_offsets, other_keys],
+    run_scenarios([start_offsets, other_keys, stop_within_a_key_change],
                   [no_keys, other_notation, truncate_comes_first, debezium_under_load])

@@ -76,6 +76,7 @@ struct change_place {
     bool is_partial = false;          // the row is of a back-fill with a condition
     std::string_view excluded = {};   // the value of the row's excluded_header; empty: none
     std::string_view redefined = {};  // see data::redefined_header
+    bool is_resumed = false;  // Debezium has written the change's first record, and perhaps all
 
     bool operator==(const change_place&) const = default;
 };

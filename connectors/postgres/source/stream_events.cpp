@@ -321,7 +321,15 @@ bool stream_events::was_delivered(const stream_item& item) {
 
 void stream_events::write(const row_change& row, const stream_item& item, table_state& table) {
     auto& counts = with_.counted->counts();
-    if (was_delivered(item)) return;
+    if (was_delivered(item)) {
+        const auto& delivered = reached_.delivered;
+        const bool is_last = item.at == delivered.last && delivered.count_at_last == 0;
+        const bool has_several = row.op == operation::remove || row.op == operation::update;
+        if (is_last && has_several && table.captured && with_.exact == nullptr)
+            (void)with_.writer->row(row, item.in,
+                                    {.at = item.at, .now_us = now_us_, .is_resumed = true});
+        return;
+    }
     if (backfill_) backfill_->change(row, item.in->id);
     if (table.has_signals && row.op == operation::create) {
         with_.on_signal(row.after);

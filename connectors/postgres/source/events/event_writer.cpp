@@ -105,6 +105,7 @@ class event_writer::state {
         const auto refusal = options_.checks_encoding
                                  ? write_row(repair_encoding(change, *table_, memory_, notices_))
                                  : write_row(change);
+        if (place.is_resumed) return resume(first);
         if (place.is_partial && records_.size() > first) mark(connect::data::partial_load_header);
         if (!place.excluded.empty() && records_.size() > first)
             mark(connect::data::excluded_header, memory_.copy(place.excluded));
@@ -466,6 +467,18 @@ class event_writer::state {
     }
 
     // The last record, which has no headers yet.
+    // A delete and a key change have several records, between which Debezium may have stopped.
+    [[gnu::cold]] std::string_view resume(std::size_t first) {
+        const auto begin = records_.begin() + static_cast<std::ptrdiff_t>(first);
+        const std::vector<weir_record> made(begin, records_.end());
+        records_.resize(first);
+        for (std::size_t index = 1; index < made.size(); ++index) {
+            records_.push_back(made[index]);
+            mark(connect::data::maybe_written_header);
+        }
+        return {};
+    }
+
     void mark(std::string_view name) { mark(name, table_->topic()); }
 
     void mark(std::string_view name, std::string_view value) {
