@@ -28,6 +28,11 @@ data::typed_columns columns_of(const weir_schema* key) {
     return {{"", data::column_type_of(*key)}};
 }
 
+// Tells the new row of a key change from an earlier row or delete event with that key.
+bool has_former_key(std::span<const kafka::header> headers) {
+    return std::ranges::count(headers, "__debezium.oldkey", &kafka::header::key) > 0;
+}
+
 // Visits the last records of one partition after another, until `is_done`.
 read_result scan_ends(const task_setup& setup, cut_input& cluster, const kafka::topic_info& topic,
                       const std::function<bool(const kafka::message&)>& visit,
@@ -97,7 +102,8 @@ std::expected<bool, run_end> takeover_keys::has_written(const kafka::record& own
     bool is_written = false;
     const auto visit = [&](const kafka::message& stored) {
         if (stored.key && std::ranges::equal(*stored.key, *own.key))
-            is_written = stored.value.has_value() == own.value.has_value();
+            is_written = stored.value.has_value() == own.value.has_value() &&
+                         (!has_former_key(own.headers) || has_former_key(stored.headers()));
         return true;
     };
     const auto scanned = scan_ends(setup_, cluster, *topic, visit, [] { return false; });

@@ -20,7 +20,7 @@ class takeover_keys {
     void start(std::int64_t takeover_ms) { takeover_ms_ = takeover_ms; }
     // `encoder` holds the records of `batch`, as they would be written.
     write_result check(const weir_batch& batch, const record_encoder& encoder);
-    // Whether the topic's last record with this key is of the same kind: a tombstone, or none.
+    // Whether the topic's last record with this key is of the same kind, such as a tombstone.
     std::expected<bool, run_end> has_written(const kafka::record& own) const;
 
   private:

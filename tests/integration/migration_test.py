@@ -137,14 +137,18 @@ def other_keys(table="create table t (id int primary key)",
 
 
 def stop_within_a_key_change():
-    """Connect has written the first one, two or three records of the change."""
-    records = [('{"id":1}', '{"op":"d"}'), ('{"id":1}', None), ('{"id":2}', '{"op":"c"}')]
+    """Connect has written an earlier row 2, and then one, two or three records of the change."""
+    records = [(2, '{"op":"r"}', {}), (1, '{"op":"d"}', {}), (1, None, {}),
+               (2, '{"op":"c"}', {"__debezium.oldkey": '{"id":1}'})]
     with Postgres() as database, Node() as broker:
         database.sql("create table t (id int primary key); insert into t values (1);"
                      "create publication p for table t")
         for count in (1, 2, 3):
             database.sql(f"select pg_create_logical_replication_slot('s{count}', 'pgoutput')")
-            produce(broker.address, {f"s{count}.public.t": records[:count]})
+            producer = confluent_kafka.Producer({"bootstrap.servers": broker.address})
+            for key, value, headers in records[:count + 1]:
+                producer.produce(f"s{count}.public.t", value, f'{{"id":{key}}}', headers=headers)
+                assert producer.flush(SECONDS) == 0
         transaction = database.value("update t set id = 2 returning txid_current()")
         last = lsn(database.value("""select lsn from pg_logical_slot_peek_binary_changes(
             's1', null, null, 'proto_version', '1', 'publication_names', 'p')
@@ -160,7 +164,7 @@ def stop_within_a_key_change():
                             for count in (1, 2, 3)), broker.address):
             for count in (1, 2, 3):
                 await_equal(lambda count=count: written(count),
-                            [(1, "d"), (1, None), (2, "c"), (3, "c")])
+                            [(2, "r"), (1, "d"), (1, None), (2, "c"), (3, "c")])
 
 
 def other_notation():

@@ -324,7 +324,8 @@ void stream_events::write(const row_change& row, const stream_item& item, table_
     if (was_delivered(item)) {
         const auto& delivered = reached_.delivered;
         const bool is_last = item.at == delivered.last && delivered.count_at_last == 0;
-        const bool has_several = row.op == operation::remove || row.op == operation::update;
+        const bool has_several =
+            row.op == operation::remove || row.has_before != before_image::none;
         if (is_last && has_several && table.captured && with_.exact == nullptr)
             (void)with_.writer->row(row, item.in,
                                     {.at = item.at, .now_us = now_us_, .is_resumed = true});
