@@ -484,13 +484,22 @@ class evolution_planner {
     std::string update_of(const std::vector<renaming>& all, const std::string& assignments) {
         const auto& first = all.front().from;
         if (!is_shared(first)) return "UPDATE " + in_.table->reference + " SET " + assignments;
+        std::vector<std::string> renamed;
+        for (const auto& [id, outline] : in_.waiting_partitions) {
+            // The order shows an exchange of names.
+            std::vector<const outline_column*> places;
+            places.reserve(all.size());
+            for (const auto& each : all)
+                places.push_back(outline.find(each.to->name));
+            if (std::ranges::count(places, nullptr) == 0 && std::ranges::is_sorted(places))
+                renamed.push_back(std::to_string(id));
+        }
         const auto has_value = [](const renaming& each) {
             return quote(each.from) + " IS NOT NULL";
         };
         return "UPDATE " + owner_of(first) + " SET " + assignments + " WHERE " +
-               (is_partition_
-                    ? "tableoid <> ALL ('{" + base::join(in_.newer_partitions, ",") + "}')"
-                    : base::join(all, " OR ", has_value));
+               (is_partition_ ? "tableoid <> ALL ('{" + base::join(renamed, ",") + "}')"
+                              : base::join(all, " OR ", has_value));
     }
 
     // Moves only the values, so that views and grants keep their columns.

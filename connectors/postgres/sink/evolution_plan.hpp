@@ -71,8 +71,8 @@ struct evolution_input {
     bool is_only_feed = true;           // no other task or topic of the sink writes the table
     std::map<std::string, std::int64_t> former_numbers = {};  // of the table's columns, at `before`
     later_columns later = {};
-    // The OIDs of the partitions whose definitions are ahead of their siblings'.
-    std::vector<std::string> newer_partitions = {};
+    // By OID: the partitions whose definitions may be ahead of their siblings'.
+    std::map<std::uint32_t, table_outline> waiting_partitions = {};
     // Is called with a step that the server has refused, and may attempt it again.
     std::function<database_result<void>(const database_error&, const evolution_attempt&)> force =
         {};

@@ -338,7 +338,7 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
                         .is_only_feed = options_.is_only_task && table.feeds.size() == 1,
                         .former_numbers = former_numbers_of(feed),
                         .later = feed.later,
-                        .newer_partitions = newer_partitions(feed),
+                        .waiting_partitions = waiting_partitions(feed),
                         .force = std::bind_front(on_refusal_, std::ref(feed))},
                        host_);
     if (!plan) return std::unexpected(plan.error());
@@ -360,14 +360,15 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
     return {};
 }
 
-std::vector<std::string> table_set::newer_partitions(const table_feed& feed) {
-    std::vector<std::string> out;
+std::map<std::uint32_t, table_outline> table_set::waiting_partitions(const table_feed& feed) {
+    std::map<std::uint32_t, table_outline> out;
     if (feed.later.number_max == 0 || !feed.table->writer ||
         feed.table->writer->table().root.empty())
         return out;
     for (const auto* each : all_feeds()) {
         if (each != &feed && each->outline && each->outline->awaits_siblings && each->table->writer)
-            out.push_back(std::to_string(each->table->writer->table().id));
+            out[each->table->writer->table().id] =
+                as_configured(*each->outline, options_, each->stored.topic);
     }
     return out;
 }
@@ -536,13 +537,34 @@ database_result<row_mapping*> table_set::add_mapping(table_feed& feed, record_sh
     return &feed.mappings.emplace_front(std::move(shape), table, options_, feed.stored.topic);
 }
 
+void table_set::find_later_columns(table_feed& feed, const table_outline& outline,
+                                   const weir_record& record) {
+    const bool is_first = !std::exchange(feed.has_definition, true) && feed.noted->may_begin_load;
+    if (!is_replayed(feed, record)) {
+        feed.later.number_max = 0;
+        return;
+    }
+    if (!is_first || !feed.table->writer) return;
+    const auto& table = feed.table->writer->table();
+    feed.later = later_columns_of(table, as_configured(outline, options_, feed.stored.topic));
+    if (table.root.empty()) return;
+    // The definition of a sibling may have added columns since.
+    const auto [first, is_added] = later_names_.try_emplace(table.root);
+    if (is_added) {
+        for (const auto& each : table.columns) {
+            if (feed.later.contains(&each)) first->second.insert(each.name);
+        }
+    }
+    feed.later.number_max = 0;
+    for (const auto& each : table.columns) {
+        if (first->second.contains(each.name)) feed.later.number_max = each.number;
+    }
+}
+
 table_set::shared_changes table_set::define(table_feed& feed, table_outline outline,
                                             std::string definition, const weir_record& record) {
     const bool creates_table = !feed.table->writer;
-    const bool is_first = !std::exchange(feed.has_definition, true) && feed.noted->may_begin_load;
-    if (is_first && !creates_table && is_replayed(feed, record))
-        feed.later = later_columns_of(feed.table->writer->table(),
-                                      as_configured(outline, options_, feed.stored.topic));
+    find_later_columns(feed, outline, record);
     auto done = refuse_loop(feed, record);
     if (done) done = fit(feed, outline, record);
     if (!options_.mirrors() && done && feed.table->writer && outline.parts) {
@@ -566,7 +588,7 @@ table_set::shared_changes table_set::define(table_feed& feed, table_outline outl
 }
 
 database_result<void> table_set::drop_unused_columns(table_feed& feed) {
-    const auto later = std::exchange(feed.later, {});
+    const later_columns later = {.unused = std::exchange(feed.later.unused, {})};
     if (later.unused.empty() || !feed.outline) return {};
     auto& table = *feed.table;
     auto done = flush_all();

@@ -34,8 +34,8 @@ struct table_feed {
     std::list<row_mapping> mappings;              // the most recently used one first
     const weir_schema* last_schema = nullptr;     // for tombstones, which have no types
     std::map<std::string, std::string> defaults;  // the first one of each field in this task
-    later_columns later;                          // until the commit
-    bool has_definition = false;                  // from a record of this task
+    later_columns later;
+    bool has_definition = false;  // from a record of this task
     bool has_events = false;
     bool has_warned = false;
     // For schema_follower: what is left to do at a cut.
@@ -128,7 +128,9 @@ class table_set {
     void forget_unsure_defaults(table_feed& feed, table_outline& outline);
     std::optional<table_outline> outline_before(const table_feed& feed,
                                                 const table_outline& now) const;
-    std::vector<std::string> newer_partitions(const table_feed& feed);
+    std::map<std::uint32_t, table_outline> waiting_partitions(const table_feed& feed);
+    void find_later_columns(table_feed& feed, const table_outline& outline,
+                            const weir_record& record);
     std::string find_exposure(const table_feed& feed, const table_outline& outline) const;
     void note_types(table_feed& feed, const outline_change& change, const evolution_plan& plan);
     database_result<void> fit(table_feed& feed, const table_outline& outline,
@@ -146,6 +148,7 @@ class table_set {
     std::map<std::string, sink_table> tables_;                         // by quoted name
     std::map<std::string, std::list<table_feed>, std::less<>> feeds_;  // by topic
     std::vector<sink_table*> current_;  // in the order of their first use in this transaction
+    std::map<std::string, std::set<std::string>> later_names_;  // by root of partitions
     write_report report_;
     savepoint_budget savepoints_;
     violation_handler on_violation_;
