@@ -44,7 +44,6 @@ std::optional<std::string> scalar_literal(const default_value& value) {
     if (tree.kind == WEIR_JSON && is == encoding::interval) return text + " microseconds";
     if (tree.kind == WEIR_JSON && std::string_view("dpqrPQR").contains(static_cast<char>(is)))
         return time_literal(typed.of.integer, type);
-    if (text.contains('\0')) return std::nullopt;
     return text;
 }
 

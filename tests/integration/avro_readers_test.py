@@ -372,6 +372,18 @@ def a_changed_default_gets_a_warning():
         worker.await_log("keep the former default of field x")
 
 
+def defaults_that_postgres_cannot_store():
+    sink = component("sink", "odd", {"dsn": server.dsn(), "from": ["odd"]})
+    first = {"name": "n", "type": "int"}
+    with RegistryWorker(sink) as worker:
+        write_version(worker, "odd", [first], b"\2")
+        later = [{"name": "a", "type": "string", "default": "a\0"},
+                 {"name": "b", "type": {"type": "string", "logicalType": "uuid"}, "default": ""}]
+        write_version(worker, "odd", [first, *later], b"\4\2x\x40" + b"0" * 32)
+        assert server.value("select a from odd where n = 1") == "a\ufffd"
+        worker.await_log("the existing rows lack the default of the new column b")
+
+
 def a_field_gets_its_former_name_back():
     for topic in ("undone", "undone_later"):
         sink = component("sink", topic, {"dsn": server.dsn(), "from": [topic]})
@@ -519,6 +531,7 @@ with Postgres() as server:
                                          a_deleted_version_no_longer_applies,
                                          bytes_without_a_schema_id_are_no_row,
                                          a_changed_default_gets_a_warning,
+                                         defaults_that_postgres_cannot_store,
                                          an_alias_precedes_a_field_with_the_former_name,
                                          type_changes_are_followed_or_are_a_problem,
                                          promotions_keep_values_or_are_a_problem])

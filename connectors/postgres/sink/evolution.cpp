@@ -101,7 +101,8 @@ database_result<void> run_step(target_database& database, const evolution_step& 
         auto done = database.alter(sql);
         if (done) {
             host.info("changed the target: " + sql);
-            if (sql.ends_with(" NULL") && !step.loss.empty()) host.warn(step.loss);
+            const bool loses_values = step.missing ? is_last : sql.ends_with(" NULL");
+            if (loses_values && !step.loss.empty()) host.warn(step.loss);
             break;
         }
         const auto& state = done.error().sqlstate;

@@ -591,7 +591,11 @@ class evolution_planner {
                                alter_ + "ALTER COLUMN " + quote(column.name) + " DROP DEFAULT"},
                               column.missing});
         // A step of `smt` may have given the field a type that its default does not have.
-        if (!in_.now.is_exact) out_.steps.back().statements.push_back(plain);
+        if (in_.now.is_exact) return;
+        out_.steps.back().statements.push_back(plain);
+        out_.steps.back().loss = "the existing rows lack the default of the new " +
+                                 described(column) + ", which is no valid " + type +
+                                 "; update them, or run weir reset";
     }
 
     void add_with_aliases(const outline_column& column) {

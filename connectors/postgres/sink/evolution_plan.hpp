@@ -18,7 +18,8 @@ struct evolution_step {
     // Alternatives: each is tried if the one before cannot convert the stored values.
     std::vector<std::string> statements;
     std::optional<std::string> missing = {};  // what current_setting('weir.missing') must return
-    std::string loss = {};  // a warning, if an alternative that ends in NULL is needed
+    // A warning for an alternative that ends in NULL, or with `missing` for the last one.
+    std::string loss = {};
     // A dropped column that the inheriting tables must lose even if they have declared it too.
     std::optional<shared_column_change> of_children = {};
     // A dropped column that the table and its parents must lose even if they have declared it too.

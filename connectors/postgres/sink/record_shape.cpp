@@ -72,7 +72,7 @@ table_outline outline_of(const record_shape& shape, const weir_record& record) {
     for (const auto& each : types.defaults) {
         const auto [name, text] = connect::data::split_hint(each);
         const auto column = std::ranges::find(out.columns, name, &outline_column::name);
-        if (column != out.columns.end()) column->missing = text;
+        if (column != out.columns.end()) column->missing = without_nuls(text);
     }
     for (const auto& each : types.aliases) {
         const auto [name, alias] = connect::data::split_hint(each);

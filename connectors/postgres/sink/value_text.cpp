@@ -166,12 +166,15 @@ std::expected<std::string_view, std::string_view> value_writer::text_of(const we
         append_value(value, from, to);
     if (!error_.empty()) return std::unexpected(error_);
     if (!out_.contains('\0')) return memory_->copy(out_);
-    std::string clean;
-    for (const char& each : out_) {
-        clean += each == '\0' ? "\xef\xbf\xbd" : std::string_view(&each, 1);
-        replaced_nuls_ += each == '\0' ? 1 : 0;
-    }
-    return memory_->copy(clean);
+    replaced_nuls_ += static_cast<std::uint64_t>(std::ranges::count(out_, '\0'));
+    return memory_->copy(without_nuls(out_));
+}
+
+std::string without_nuls(std::string_view text) {
+    std::string out;
+    for (const char& each : text)
+        out += each == '\0' ? "\xef\xbf\xbd" : std::string_view(&each, 1);
+    return out;
 }
 
 void value_writer::append_array(const weir_value& array, value_source from,

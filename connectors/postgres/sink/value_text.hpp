@@ -22,6 +22,9 @@ value_source debezium_encoding(const target_column& column, bool assumes_default
 // Appends the text in double quotes, as an element of an array or an hstore.
 void append_element(std::string& out, std::string_view text);
 
+// Replaces each NUL character, which Postgres cannot store, by U+FFFD.
+std::string without_nuls(std::string_view text);
+
 class value_writer {
   public:
     explicit value_writer(connect::data::arena& memory) : memory_(&memory) {}
