@@ -167,6 +167,23 @@ def stop_within_a_key_change():
                             [(2, "r"), (1, "d"), (1, None), (2, "c"), (3, "c")])
 
 
+def transaction_metadata_continues():
+    """Connect has written BEGIN and two of three rows."""
+    with Postgres() as database, Node() as broker:
+        database.sql("create table t (id int primary key); create publication p for table t")
+        database.sql("select pg_create_logical_replication_slot('shop', 'pgoutput')")
+        transaction = database.value("insert into t values (1), (2), (3) returning txid_current()")
+        last = lsn(database.value("""select lsn from pg_logical_slot_peek_binary_changes(
+            'shop', null, null, 'proto_version', '1', 'publication_names', 'p')
+            where get_byte(data, 0) = ascii('I') order by lsn offset 1 limit 1"""))
+        body = capture(database, "shop", last, lsn_proc=last, txId=transaction)
+        with Worker(body + "provide.transaction.metadata = true\n", broker.address):
+            await_equal(lambda: [json.loads(each)["event_count"]
+                                 for each in values(broker.address, "shop.transaction")], [3])
+            assert [json.loads(each)["transaction"]["total_order"]
+                    for each in values(broker.address, "shop.public.t")] == [3]
+
+
 def other_notation():
     """Connect had decimal.handling.mode = string."""
     other_keys("create table t (id numeric(10, 2) primary key)", '{"id":"2.00"}', "ASw=")
@@ -281,4 +298,5 @@ def debezium_under_load():
 if __name__ == "__main__":
     needs_postgres()
     run_scenarios([start_offsets, other_keys, stop_within_a_key_change],
-                  [no_keys, other_notation, truncate_comes_first, debezium_under_load])
+                  [no_keys, other_notation, truncate_comes_first, transaction_metadata_continues,
+                   debezium_under_load])

@@ -68,6 +68,9 @@ enum class snapshot_marker : std::uint8_t {
     incremental,
 };
 
+// Which records of a change Debezium is known to have written before a takeover.
+enum class earlier_delivery : std::uint8_t { none, first_record, all };
+
 // Where in the log a change stands.
 struct change_place {
     lsn at;  // of this change
@@ -76,7 +79,7 @@ struct change_place {
     bool is_partial = false;          // the row is of a back-fill with a condition
     std::string_view excluded = {};   // the value of the row's excluded_header; empty: none
     std::string_view redefined = {};  // see data::redefined_header
-    bool is_resumed = false;  // Debezium has written the change's first record, and perhaps all
+    earlier_delivery delivered = earlier_delivery::none;
 
     bool operator==(const change_place&) const = default;
 };

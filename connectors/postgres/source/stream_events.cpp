@@ -230,7 +230,7 @@ std::optional<open_failure> stream_events::handle(const stream_item& item) {
         case stream_item::kind::begin:
             if (with_.exact != nullptr)
                 with_.exact->reach({.at = item.in->commit, .now_us = now_us_});
-            with_.writer->begin(*item.in);
+            if (item.in->id != reached_.delivered.transaction) with_.writer->begin(*item.in);
             break;
         case stream_item::kind::content:
             return content(item);
@@ -242,7 +242,10 @@ std::optional<open_failure> stream_events::handle(const stream_item& item) {
 }
 
 void stream_events::end(const stream_item& item) {
-    with_.writer->end(*item.in);
+    const auto& delivered = reached_.delivered;
+    const bool is_delivered =
+        item.in->id == delivered.transaction && delivered.last >= item.in->commit;
+    if (!is_delivered) with_.writer->end(*item.in);
     auto& counts = with_.counted->counts();
     collisions_.end_transaction();
     first_tables_.reset();
@@ -319,18 +322,22 @@ bool stream_events::was_delivered(const stream_item& item) {
     return true;
 }
 
+// The writer completes Debezium's last change, and counts the events for transaction metadata.
+void stream_events::skip_delivered(const row_change& row, const stream_item& item,
+                                   const table_state& table) {
+    if (!table.captured || row.op == operation::truncate || with_.exact != nullptr) return;
+    const bool is_last =
+        item.at == reached_.delivered.last && reached_.delivered.count_at_last == 0;
+    if (!is_last && !with_.settings->events.transaction_metadata) return;
+    using enum earlier_delivery;
+    (void)with_.writer->row(
+        row, item.in,
+        {.at = item.at, .now_us = now_us_, .delivered = is_last ? first_record : all});
+}
+
 void stream_events::write(const row_change& row, const stream_item& item, table_state& table) {
     auto& counts = with_.counted->counts();
-    if (was_delivered(item)) {
-        const auto& delivered = reached_.delivered;
-        const bool is_last = item.at == delivered.last && delivered.count_at_last == 0;
-        const bool has_several =
-            row.op == operation::remove || row.has_before != before_image::none;
-        if (is_last && has_several && table.captured && with_.exact == nullptr)
-            (void)with_.writer->row(row, item.in,
-                                    {.at = item.at, .now_us = now_us_, .is_resumed = true});
-        return;
-    }
+    if (was_delivered(item)) return skip_delivered(row, item, table);
     if (backfill_) backfill_->change(row, item.in->id);
     if (table.has_signals && row.op == operation::create) {
         with_.on_signal(row.after);

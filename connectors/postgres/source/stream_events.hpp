@@ -112,6 +112,7 @@ class stream_events {
                                          const stream_item& item);
     void message(const pgoutput::message& of, const stream_item& item);
     bool was_delivered(const stream_item& item);
+    void skip_delivered(const row_change& row, const stream_item& item, const table_state& table);
     void write(const row_change& row, const stream_item& item, table_state& table);
     void write_chunk(lsn at, std::uint32_t transaction_id);
     void write_chunk_between();

@@ -105,7 +105,7 @@ class event_writer::state {
         const auto refusal = options_.checks_encoding
                                  ? write_row(repair_encoding(change, *table_, memory_, notices_))
                                  : write_row(change);
-        if (place.is_resumed) return resume(first);
+        if (place.delivered != earlier_delivery::none) return resume(first);
         if (place.is_partial && records_.size() > first) mark(connect::data::partial_load_header);
         if (!place.excluded.empty() && records_.size() > first)
             mark(connect::data::excluded_header, memory_.copy(place.excluded));
@@ -472,6 +472,7 @@ class event_writer::state {
         const auto begin = records_.begin() + static_cast<std::ptrdiff_t>(first);
         const std::vector<weir_record> made(begin, records_.end());
         records_.resize(first);
+        if (place_->delivered == earlier_delivery::all) return {};
         for (std::size_t index = 1; index < made.size(); ++index) {
             records_.push_back(made[index]);
             mark(connect::data::maybe_written_header);

@@ -21,9 +21,11 @@ transaction_metadata::boundary transaction_metadata::end(const transaction_conte
         pair[1] = fixed_.number_value(counts_[index].second);
         items[index] = sdk::struct_value(pair, fixed_.collection);
     }
+    // After a takeover, the next transaction may lack its beginning.
+    counts_.clear();
     return make_boundary(
         "END", in,
-        {.event_count = fixed_.number_value(total_),
+        {.event_count = fixed_.number_value(std::exchange(total_, 0)),
          .collections = sdk::array_value(items, fixed_.transaction_value->fields[3].schema)});
 }
 
