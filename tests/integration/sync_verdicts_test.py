@@ -96,14 +96,16 @@ def a_replay_into_a_later_schema_gets_every_value(sync):
     first, second, third, fourth = (f"create table p{n} partition of p for values in ({n}, -{n});"
                                     for n in (1, 2, 3, 4))
     partitions = first + second
-    sync.source(f"""create table p(id int primary key, n int) partition by list (id); {partitions}
+    sync.source(f"""create table p(id int primary key, n int, a int) partition by list (id);
+        {partitions}
         create table t(id int primary key, x int not null);
         create table s(id int primary key, n int); create table w(id int, x date, y timestamp);
         alter table w replica identity full; insert into w values (1, '2020-01-01', now());
         insert into p values (1, 1); insert into t values (1, 1); insert into s values (1, 5)""")
     sync.start(MIRROR).streaming()
-    sync.source(f"""{fourth} insert into p values (4, 44);
-        alter table p rename n to m; {third} insert into p values (3, 42);
+    sync.source(f"""{fourth} insert into p values (4, 44, 4);
+        alter table p rename n to m; {third} insert into p values (3, 42, 3);
+        alter table p rename a to b;
         insert into p values (2, 2); alter table t drop x, add x int; insert into t values (2, 2);
         alter table s rename n to m; insert into s values (2, 6); alter table w rename x to z;
         alter table w rename y to x; alter table w rename z to y; insert into w values (2)""")
@@ -113,15 +115,15 @@ def a_replay_into_a_later_schema_gets_every_value(sync):
         sync.equal(name)
     sync.weir.kill()
     sync.target(f"""drop table p, t, s, w; drop schema weir cascade;
-        create table p(id int primary key, m int) partition by list (id); {partitions}
+        create table p(id int primary key, m int, b int) partition by list (id); {partitions}
         {third} {fourth}
         create table t(id int primary key, x int not null, own int);
         create table s(id int primary key, m int, n serial);
         create table w(id int, y timestamp, x date)""")
     sync.weir.start()
-    for columns, name in (("m", "p"), ("x", "t"), ("m, n", "s"), ("x, y", "w")):
+    for columns, name in (("m, b", "p"), ("x", "t"), ("m, n", "s"), ("x, y", "w")):
         sync.expect_same(f"select id, {columns} from {name} order by id")
-    assert list(sync.target.columns("p")) == ["id", "m"]
+    assert list(sync.target.columns("p")) == ["id", "m", "b"]
 
 
 @full_scenario

@@ -425,10 +425,6 @@ class evolution_planner {
         }
     }
 
-    struct renaming {
-        std::string from;
-        const outline_column* to;
-    };
     std::vector<renaming> renamings() {
         std::vector<renaming> out;
         for (const auto& each : in_.now.columns) {
@@ -451,9 +447,11 @@ class evolution_planner {
         stored(column.from)->name = name;
         column.from = std::move(name);
     }
+    std::string value_of(const renaming& each) {
+        return quote(each.from) + "::text::" + stored(each.to->name)->cast_type;
+    }
     std::string copy_of(const renaming& each) {
-        return quote(each.to->name) + " = " + quote(each.from) +
-               "::text::" + stored(each.to->name)->cast_type;
+        return quote(each.to->name) + " = " + value_of(each);
     }
 
     // Whether the table was made from a later schema than the records, which has these renames.
@@ -480,33 +478,22 @@ class evolution_planner {
                (has_types && std::ranges::is_sorted(after) && !std::ranges::is_sorted(before));
     }
 
-    // A relative that the source made after the renames has its rows under the new names.
-    std::string update_of(const std::vector<renaming>& all, const std::string& assignments) {
-        const auto& first = all.front().from;
-        if (!is_shared(first)) return "UPDATE " + in_.table->reference + " SET " + assignments;
-        std::vector<std::string> renamed;
-        for (const auto& [id, outline] : in_.waiting_partitions) {
-            // The order shows an exchange of names.
-            std::vector<const outline_column*> places;
-            places.reserve(all.size());
-            for (const auto& each : all)
-                places.push_back(outline.find(each.to->name));
-            if (std::ranges::count(places, nullptr) == 0 && std::ranges::is_sorted(places))
-                renamed.push_back(std::to_string(id));
-        }
-        const auto has_value = [](const renaming& each) {
-            return quote(each.from) + " IS NOT NULL";
-        };
-        return "UPDATE " + owner_of(first) + " SET " + assignments + " WHERE " +
-               (is_partition_ ? "tableoid <> ALL ('{" + base::join(renamed, ",") + "}')"
-                              : base::join(all, " OR ", has_value));
-    }
-
     // Moves only the values, so that views and grants keep their columns.
     void move_values(const std::vector<renaming>& all) {
-        auto copies = prepare_copies(all);
+        add_new_names(all);
+        std::vector<std::string> copies;
         std::vector<std::string> obsolete;
         for (const auto& each : all) {
+            // A partition that the source made after a rename has its values under the new name.
+            const auto renamed = renamed_partitions(in_.waiting_partitions, all, each);
+            const auto assign = [&](const std::string& name, const std::string& value) {
+                copies.push_back(quote(name) + " = " +
+                                 (renamed.empty()
+                                      ? value
+                                      : "CASE WHEN tableoid IN (" + base::join(renamed, ", ") +
+                                            ") THEN " + quote(name) + " ELSE " + value + " END"));
+            };
+            assign(each.to->name, value_of(each));
             const bool stays =
                 in_.later.contains(stored(each.from)) && can_be_null(*stored(each.from));
             if (stays && !is_shared(each.from)) out_.later.unused.insert(each.from);
@@ -516,9 +503,18 @@ class evolution_planner {
                 continue;
             }
             allow_null(each.from);
-            copies.push_back(quote(each.from) + " = NULL");
+            assign(each.from, "NULL");
         }
-        add(update_of(all, base::join(copies, ", ")));
+        const auto& first = all.front().from;
+        auto sql = "UPDATE " + (is_shared(first) ? owner_of(first) : in_.table->reference) +
+                   " SET " + base::join(copies, ", ");
+        // So may a new child.
+        const auto has_value = [](const renaming& each) {
+            return quote(each.from) + " IS NOT NULL";
+        };
+        if (is_shared(first) && !is_partition_)
+            sql += " WHERE " + base::join(all, " OR ", has_value);
+        add(std::move(sql));
         for (const auto& each : obsolete)
             drop_column(each);
     }
@@ -549,9 +545,7 @@ class evolution_planner {
         }
     }
 
-    // Adds the new names that the table lacks, and returns the assignments that fill all new names.
-    std::vector<std::string> prepare_copies(const std::vector<renaming>& all) {
-        std::vector<std::string> copies;
+    void add_new_names(const std::vector<renaming>& all) {
         for (const auto& each : all) {
             if (stored(each.to->name) == nullptr) {
                 auto column = *stored(each.from);
@@ -561,16 +555,16 @@ class evolution_planner {
                 add(alter_ + "ADD COLUMN " + quote(column.name) + " " + column.declared_type);
                 columns_.push_back(std::move(column));
             }
-            copies.push_back(copy_of(each));
         }
-        return copies;
     }
 
     // Without renames, the new name becomes a new column with the old one's values.
     void copy_renamed_columns() {
-        const auto copies = prepare_copies(renamings());
-        if (!copies.empty())
-            add("UPDATE " + in_.table->reference + " SET " + base::join(copies, ", "));
+        const auto all = renamings();
+        add_new_names(all);
+        const auto copy = [this](const renaming& each) { return copy_of(each); };
+        if (!all.empty())
+            add("UPDATE " + in_.table->reference + " SET " + base::join(all, ", ", copy));
     }
 
     // Adding it again would leave the old rows without their values.
