@@ -168,20 +168,22 @@ def stop_within_a_key_change():
 
 
 def transaction_metadata_continues():
-    """Connect has written BEGIN and two of three rows."""
+    """Connect has written BEGIN, a message, a truncate and two of three rows."""
     with Postgres() as database, Node() as broker:
         database.sql("create table t (id int primary key); create publication p for table t")
         database.sql("select pg_create_logical_replication_slot('shop', 'pgoutput')")
-        transaction = database.value("insert into t values (1), (2), (3) returning txid_current()")
+        transaction = database.value("""select pg_logical_emit_message(true, 'own', '');
+            truncate t; insert into t values (1), (2), (3) returning txid_current()""")
         last = lsn(database.value("""select lsn from pg_logical_slot_peek_binary_changes(
             'shop', null, null, 'proto_version', '1', 'publication_names', 'p')
             where get_byte(data, 0) = ascii('I') order by lsn offset 1 limit 1"""))
         body = capture(database, "shop", last, lsn_proc=last, txId=transaction)
-        with Worker(body + "provide.transaction.metadata = true\n", broker.address):
+        body += 'provide.transaction.metadata = true\nskipped.operations = "none"\n'
+        with Worker(body, broker.address):
             await_equal(lambda: [json.loads(each)["event_count"]
-                                 for each in values(broker.address, "shop.transaction")], [3])
+                                 for each in values(broker.address, "shop.transaction")], [5])
             assert [json.loads(each)["transaction"]["total_order"]
-                    for each in values(broker.address, "shop.public.t")] == [3]
+                    for each in values(broker.address, "shop.public.t")] == [5]
 
 
 def other_notation():

@@ -40,8 +40,9 @@ delivered_changes delivered_by_debezium(const offset_json& offset) {
     if (!last.is_set() || last != given_lsn(offset["lsn"]) || !offset["snapshot"].is_null())
         return {};
     // The record of a transaction's beginning has the LSN of its first change.
-    if (offset["messageType"].string() == "BEGIN") return {};
-    return {.transaction = static_cast<std::uint32_t>(offset["txId"].integer().value_or(0)),
+    const auto transaction = static_cast<std::uint32_t>(offset["txId"].integer().value_or(0));
+    if (offset["messageType"].string() == "BEGIN") return {.transaction = transaction, .last = {}};
+    return {.transaction = transaction,
             .last = last,
             .count_at_last =
                 static_cast<std::uint32_t>(offset["lsn_events_processed"].integer().value_or(1))};

@@ -325,7 +325,7 @@ bool stream_events::was_delivered(const stream_item& item) {
 // The writer completes Debezium's last change, and counts the events for transaction metadata.
 void stream_events::skip_delivered(const row_change& row, const stream_item& item,
                                    const table_state& table) {
-    if (!table.captured || row.op == operation::truncate || with_.exact != nullptr) return;
+    if (!table.captured || with_.exact != nullptr) return;
     const bool is_last =
         item.at == reached_.delivered.last && reached_.delivered.count_at_last == 0;
     if (!is_last && !with_.settings->events.transaction_metadata) return;
@@ -384,10 +384,11 @@ void stream_events::message(const pgoutput::message& of, const stream_item& item
     if (backfill_ && backfill_->message(of.of)) {
         write_chunk(item.at, item.in != nullptr ? item.in->id : 0);
         ends_batch_ |= backfill_->holds_stream();
-    } else if (of.of.prefix != heartbeat_prefix && of.of.prefix != watermark_prefix &&
-               !was_delivered(item)) {
-        with_.writer->message(of.of, item.in, {.at = item.at, .now_us = now_us_});
-        ++with_.counted->counts().events;
+    } else if (of.of.prefix != heartbeat_prefix && of.of.prefix != watermark_prefix) {
+        change_place place = {.at = item.at, .now_us = now_us_};
+        if (was_delivered(item)) place.delivered = earlier_delivery::all;
+        with_.writer->message(of.of, item.in, place);
+        if (place.delivered == earlier_delivery::none) ++with_.counted->counts().events;
     }
     if (item.in == nullptr && !assembler_.is_open()) reached_.at = item.end;
 }

@@ -92,6 +92,10 @@ class event_writer::state {
         table_->use_usual();
         in_ = in;
         place_ = &place;
+        if (change.op == operation::truncate && place.delivered != earlier_delivery::none) {
+            (void)transaction_block(table_->collection());
+            return {};
+        }
         if (change.op == operation::truncate) {
             // The truncate event that begins a snapshot has no transaction, and does not count.
             if (in != nullptr) activities_.of(*change.of).has_truncates = true;
@@ -154,6 +158,7 @@ class event_writer::state {
         fields[2] = source_.make(table_, in_, *place_);
         fields[3] = transaction_block("message");
         fields[4] = sdk::struct_value(parts, fixed_.message);
+        if (place.delivered != earlier_delivery::none) return;
         add(message_topic_, sdk::struct_value(key, fixed_.message_key),
             sdk::struct_value(fields, fixed_.message_value));
     }
