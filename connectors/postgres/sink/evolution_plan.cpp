@@ -5,6 +5,7 @@
 
 #include "base/text/lists.hpp"
 #include "connectors/postgres/sink/part_sql.hpp"
+#include "connectors/postgres/sink/rename_plan.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -44,17 +45,13 @@ bool lacks_cast(const target_column& stored, std::string_view type) {
     return is_time(stored.cast_type) && (type == "bigint" || type == "integer");
 }
 
-class evolution_planner {
+class evolution_planner : plan_draft {
   public:
     explicit evolution_planner(const evolution_input& input)
-        : in_(input),
-          is_partition_(input.table != nullptr && !input.table->root.empty()),
-          alter_("ALTER TABLE " + (is_partition_ ? input.table->root : input.name.quoted()) + " "),
-          is_full_(input.mode == evolution_mode::full || input.mode == evolution_mode::mirror),
-          is_exact_(input.before != nullptr && input.before->is_exact && input.now.is_exact) {}
+        : plan_draft(input),
+          is_full_(input.mode == evolution_mode::full || input.mode == evolution_mode::mirror) {}
 
     evolution_plan run() {
-        out_.later = in_.later;
         if (in_.table == nullptr) {
             create();
         } else if (in_.mode == evolution_mode::none || in_.mode == evolution_mode::tables ||
@@ -67,8 +64,6 @@ class evolution_planner {
     }
 
   private:
-    static std::string quote(std::string_view name) { return connection::identifier(name); }
-    void add(std::string sql) { out_.steps.push_back({{std::move(sql)}}); }
     std::string described(const outline_column& column) const {
         return "column " + column.name + " of table " + in_.name.text();
     }
@@ -96,25 +91,6 @@ class evolution_planner {
             !has_primary_key && !in_.now.has_nullable_key && !keeps_former_rows_;
         return (is_primary ? "PRIMARY KEY (" : "UNIQUE (") + quoted_list(in_.now.key) + ")";
     }
-    target_column* stored(std::string_view name) {
-        const auto found = std::ranges::find(columns_, name, &target_column::name);
-        return found == columns_.end() ? nullptr : &*found;
-    }
-
-    // The table in which a stored column is altered.
-    std::string owner_of(std::string_view column) {
-        const auto& owner = stored(column)->owner;
-        return owner.empty() ? in_.name.quoted() : owner;
-    }
-    std::string alter_for(std::string_view column) {
-        return "ALTER TABLE " + owner_of(column) + " ";
-    }
-    bool is_shared(std::string_view column) {
-        return !stored(column)->owner.empty() || in_.table->has_children;
-    }
-    void note_change(const std::string& from, const std::string& to) {
-        if (is_shared(from)) out_.shared_changes.push_back({owner_of(from), from, to});
-    }
     // If a publication of the target has the table, Postgres refuses updates and deletes without
     // it.
     void add_replica_identity() {
@@ -124,28 +100,6 @@ class evolution_planner {
     // A former parent may have changed the types since the last definition of the former table.
     bool is_replaced() const {
         return in_.mode == evolution_mode::mirror && is_exact_ && in_.before->id != in_.now.id;
-    }
-
-    // The same column in the other outline: by number where both have one, otherwise by name.
-    const outline_column* counterpart(const outline_column& column,
-                                      const table_outline* other) const {
-        if (other == nullptr) return nullptr;
-        const auto* named = other->find(column.name);
-        // With the exact format, a column that is dropped and added again is a new column.
-        if (is_exact_ && named != nullptr && named->is_absent) named = nullptr;
-        if (!is_exact_ || in_.before->id != in_.now.id) return named;
-        if (column.number == 0) {
-            // Another column may have taken the name.
-            const auto& own = (other == in_.before ? in_.now : *in_.before).columns;
-            const bool is_taken =
-                named != nullptr && named->number != 0 &&
-                std::ranges::count(own, named->number, &outline_column::number) > 0;
-            return is_taken ? nullptr : named;
-        }
-        const auto found =
-            std::ranges::find(other->columns, column.number, &outline_column::number);
-        if (found != other->columns.end()) return &*found;
-        return named != nullptr && named->number == 0 ? named : nullptr;
     }
 
     std::string create_statement() const {
@@ -216,7 +170,6 @@ class evolution_planner {
 
     void require_columns() {
         std::vector<std::string> additions;
-        columns_ = in_.table->columns;
         for (const auto& each : in_.now.columns) {
             if (!in_.table->index_of(each.name))
                 additions.push_back("ADD COLUMN " + declaration(each));
@@ -231,7 +184,6 @@ class evolution_planner {
     }
 
     void alter() {
-        columns_ = in_.table->columns;
         keeps_former_rows_ = has_rows_of_former_view();
         if (keeps_former_rows_ && !report_former_rows()) return;
         const auto former_keys = outdated_keys();
@@ -244,9 +196,9 @@ class evolution_planner {
         // Without an order, its relatives may still have rows with the old names to write.
         if (is_exact_ && is_full_ && (!has_relatives || in_.now.is_ordered)) {
             drop_columns();
-            rename_columns();
+            rename_columns(*this);
         } else if (is_exact_) {
-            copy_renamed_columns();
+            copy_renamed_columns(*this);
         }
         for (const auto& each : in_.now.columns) {
             const auto* earlier = counterpart(each, in_.before);
@@ -393,10 +345,6 @@ class evolution_planner {
         return std::ranges::is_permutation(earlier, later);
     }
 
-    void drop_column(const std::string& name) {
-        add(alter_for(name) + "DROP COLUMN " + quote(name));
-        stored(name)->name.clear();
-    }
     void drop_columns() {
         for (const auto& each : in_.before->columns) {
             if (counterpart(each, &in_.now) != nullptr || stored(each.name) == nullptr) continue;
@@ -423,148 +371,6 @@ class evolution_planner {
             else if (is_inherited)
                 out_.steps.back().of_parents = each.name;
         }
-    }
-
-    std::vector<renaming> renamings() {
-        std::vector<renaming> out;
-        for (const auto& each : in_.now.columns) {
-            const auto* earlier = counterpart(each, in_.before);
-            if (earlier == nullptr || earlier->name == each.name ||
-                stored(earlier->name) == nullptr)
-                continue;
-            const auto former = in_.former_numbers.find(earlier->name);
-            const auto* renamed = stored(each.name);
-            if (former != in_.former_numbers.end() && renamed != nullptr &&
-                renamed->number == former->second)
-                out_.displaced_columns.push_back(each.name);
-            else
-                out.push_back({earlier->name, &each});
-        }
-        return out;
-    }
-    void rename(renaming& column, std::string name) {
-        add(alter_for(column.from) + "RENAME COLUMN " + quote(column.from) + " TO " + quote(name));
-        stored(column.from)->name = name;
-        column.from = std::move(name);
-    }
-    std::string value_of(const renaming& each) {
-        return quote(each.from) + "::text::" + stored(each.to->name)->cast_type;
-    }
-    std::string copy_of(const renaming& each) {
-        return quote(each.to->name) + " = " + value_of(each);
-    }
-
-    // Whether the table was made from a later schema than the records, which has these renames.
-    bool has_renamed_already(const std::vector<renaming>& all) {
-        std::vector<std::int64_t> before;
-        std::vector<std::int64_t> after;
-        bool has_later_name = false;
-        bool has_types = true;
-        for (const auto& each : all) {
-            if (stored(each.from)->owner != stored(all.front().from)->owner ||
-                std::ranges::count(in_.before->key, each.from) > 0)
-                return false;
-            if (!in_.later.contains(stored(each.to->name))) continue;
-            if (out_.later.unused.contains(each.to->name) &&
-                stored(each.to->name)->declared_type != stored(each.from)->declared_type)
-                return false;
-            has_later_name |= std::ranges::count(all, each.to->name, &renaming::from) == 0;
-            has_types &= stored(each.to->name)->declared_type == in_.type_of(*each.to);
-            before.push_back(stored(each.from)->number);
-            after.push_back(stored(each.to->name)->number);
-        }
-        // Only the order and the types of the columns show an exchange of names.
-        return has_later_name ||
-               (has_types && std::ranges::is_sorted(after) && !std::ranges::is_sorted(before));
-    }
-
-    // Moves only the values, so that views and grants keep their columns.
-    void move_values(const std::vector<renaming>& all) {
-        add_new_names(all);
-        std::vector<std::string> copies;
-        std::vector<std::string> obsolete;
-        for (const auto& each : all) {
-            // A partition that the source made after a rename has its values under the new name.
-            const auto renamed = renamed_partitions(in_.waiting_partitions, all, each);
-            const auto assign = [&](const std::string& name, const std::string& value) {
-                copies.push_back(quote(name) + " = " +
-                                 (renamed.empty()
-                                      ? value
-                                      : "CASE WHEN tableoid IN (" + base::join(renamed, ", ") +
-                                            ") THEN " + quote(name) + " ELSE " + value + " END"));
-            };
-            assign(each.to->name, value_of(each));
-            const bool stays =
-                in_.later.contains(stored(each.from)) && can_be_null(*stored(each.from));
-            if (stays && !is_shared(each.from)) out_.later.unused.insert(each.from);
-            if (in_.now.find(each.from) != nullptr) continue;
-            if (!stays) {
-                obsolete.push_back(each.from);
-                continue;
-            }
-            allow_null(each.from);
-            assign(each.from, "NULL");
-        }
-        const auto& first = all.front().from;
-        auto sql = "UPDATE " + (is_shared(first) ? owner_of(first) : in_.table->reference) +
-                   " SET " + base::join(copies, ", ");
-        // So may a new child.
-        const auto has_value = [](const renaming& each) {
-            return quote(each.from) + " IS NOT NULL";
-        };
-        if (is_shared(first) && !is_partition_)
-            sql += " WHERE " + base::join(all, " OR ", has_value);
-        add(std::move(sql));
-        for (const auto& each : obsolete)
-            drop_column(each);
-    }
-
-    void rename_columns() {
-        auto all = renamings();
-        for (const auto& each : all)
-            note_change(each.from, each.to->name);
-        if (has_renamed_already(all)) return move_values(all);
-        for (const auto& each : all) {
-            if (out_.later.unused.erase(each.to->name) > 0 && stored(each.to->name) != nullptr)
-                drop_column(each.to->name);
-        }
-        // Names may be exchanged.
-        for (auto& each : all) {
-            if (all.size() > 1) rename(each, "weir_renaming_" + std::to_string(each.to->number));
-        }
-        for (auto& each : all) {
-            if (stored(each.to->name) == nullptr) {
-                rename(each, each.to->name);
-                continue;
-            }
-            // A new partition has rows with only the new column.
-            add(is_shared(each.from) ? "UPDATE " + owner_of(each.from) + " SET " + copy_of(each) +
-                                           " WHERE " + quote(each.from) + " IS NOT NULL"
-                                     : "UPDATE " + in_.table->reference + " SET " + copy_of(each));
-            drop_column(each.from);
-        }
-    }
-
-    void add_new_names(const std::vector<renaming>& all) {
-        for (const auto& each : all) {
-            if (stored(each.to->name) == nullptr) {
-                auto column = *stored(each.from);
-                column.name = each.to->name;
-                column.number = 0;
-                if (!is_partition_) column.owner.clear();
-                add(alter_ + "ADD COLUMN " + quote(column.name) + " " + column.declared_type);
-                columns_.push_back(std::move(column));
-            }
-        }
-    }
-
-    // Without renames, the new name becomes a new column with the old one's values.
-    void copy_renamed_columns() {
-        const auto all = renamings();
-        add_new_names(all);
-        const auto copy = [this](const renaming& each) { return copy_of(each); };
-        if (!all.empty())
-            add("UPDATE " + in_.table->reference + " SET " + base::join(all, ", ", copy));
     }
 
     // Adding it again would leave the old rows without their values.
@@ -732,13 +538,6 @@ class evolution_planner {
                     "; the table is empty until the source has read it again";
     }
 
-    void allow_null(const std::string& name) {
-        auto* existing = stored(name);
-        if (existing == nullptr || !existing->is_required || !existing->sequence.empty()) return;
-        add(alter_for(name) + "ALTER COLUMN " + quote(name) + " DROP NOT NULL");
-        existing->is_required = false;
-    }
-
     // Columns that the records no longer have, and that remain in the target.
     void release_columns() {
         for (const auto& each : in_.before->columns) {
@@ -762,14 +561,8 @@ class evolution_planner {
         }
     }
 
-    const evolution_input& in_;
-    bool is_partition_;
-    std::string alter_;
     bool is_full_;
     bool keeps_former_rows_ = false;
-    bool is_exact_;                       // both outlines are
-    std::vector<target_column> columns_;  // as the steps so far leave them
-    evolution_plan out_;
 };
 
 }  // namespace

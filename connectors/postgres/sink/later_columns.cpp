@@ -28,26 +28,6 @@ later_columns later_columns_of(const target_table& table, const table_outline& f
     return {.number_max = table.columns.back().number};
 }
 
-std::vector<std::string> renamed_partitions(
-    const std::map<std::uint32_t, table_outline>& partitions, const std::vector<renaming>& all,
-    const renaming& one) {
-    const auto is_reused = [&](const renaming& each) {
-        return std::ranges::count(all, each.to->name, &renaming::from) > 0;
-    };
-    std::vector<std::string> out;
-    for (const auto& [id, outline] : partitions) {
-        // Only the order shows an exchange of names.
-        std::vector<const outline_column*> places;
-        for (const auto& each : all) {
-            if (&each == &one || (is_reused(one) && (is_reused(each) || each.from == one.to->name)))
-                places.push_back(outline.find(each.to->name));
-        }
-        if (std::ranges::count(places, nullptr) == 0 && std::ranges::is_sorted(places))
-            out.push_back(std::to_string(id));
-    }
-    return out;
-}
-
 table_outline with_unused(table_outline outline, const later_columns& later) {
     for (const auto& name : later.unused) {
         auto& added = outline.columns.emplace_back(name, "text");

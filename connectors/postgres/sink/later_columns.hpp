@@ -3,7 +3,6 @@
 // so that they keep their defaults, indexes, grants and views. Pure.
 #pragma once
 
-#include <map>
 #include <set>
 
 #include "connectors/postgres/sink/outline.hpp"
@@ -28,16 +27,6 @@ bool can_be_null(const target_column& column);
 
 // For the first definition in a topic.
 later_columns later_columns_of(const target_table& table, const table_outline& first);
-
-struct renaming {
-    std::string from;
-    const outline_column* to;
-};
-
-// The OIDs of the partitions whose outlines already have the rename `one` of `all`.
-std::vector<std::string> renamed_partitions(
-    const std::map<std::uint32_t, table_outline>& partitions, const std::vector<renaming>& all,
-    const renaming& one);
 
 // `outline` with the unused columns, from which a plan drops them.
 table_outline with_unused(table_outline outline, const later_columns& later);
