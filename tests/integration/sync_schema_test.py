@@ -165,6 +165,19 @@ def renamed_label_is_back_filled(sync):
 
 
 @full_scenario
+def renamed_label_in_a_range_is_back_filled(sync):
+    sync.source("""create type e as enum ('a', 'b'); create type e_range as range (subtype = e);
+        create table one(id int primary key, v e_range); insert into one values (1, '[a,b]');
+        create table many(id int primary key, v e_multirange);
+        insert into many values (1, '{[a,b]}')""")
+    sync.start(EVOLVING).expect("select v from many", "{[a,b]}")
+    sync.source("alter type e rename value 'a' to 'z'")
+    sync.expect("select v from one", "[z,b]")
+    sync.expect("select v from many", "{[z,b]}")
+    sync.verb("verify", 0)
+
+
+@full_scenario
 def added_and_recreated_tables_are_back_filled(sync):
     sync.source(ITEMS + ROWS + "create table gone(id int primary key); insert into gone values (1)")
     sync.start(EVOLVING).identical("items", "gone")

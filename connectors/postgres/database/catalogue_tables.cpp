@@ -160,14 +160,16 @@ database_result<void> read_columns(sql_session& on, const string& ids, const tab
     return {};
 }
 
-// The enums and composite types in each table's columns, also within arrays, domains and other
-// composite types. Their labels and attributes decide the text of stored values.
+// The enums and composite types in each table's columns, also within arrays, domains, ranges and
+// other composite types. Their labels and attributes decide the text of stored values.
 database_result<void> read_labels(sql_session& on, const string& ids, const tables_by_id& into) {
     const auto got = on.query(
         "WITH RECURSIVE down(attrelid, id) AS (SELECT attrelid, atttypid FROM pg_attribute WHERE "
         "attrelid = ANY ($1::oid[]) AND atttypid >= 16384 UNION SELECT down.attrelid, part FROM "
         "down JOIN pg_type t ON t.oid = id, unnest(ARRAY[typelem, typbasetype] || ARRAY(SELECT "
-        "atttypid FROM pg_attribute a WHERE a.attrelid = typrelid)) part WHERE part >= 16384) "
+        "atttypid FROM pg_attribute a WHERE a.attrelid = typrelid UNION ALL SELECT rngsubtype FROM "
+        "pg_range r WHERE typtype IN ('r', 'm') AND id::text IN (rngtypid::text, to_jsonb(r) ->> "
+        "'rngmultitypid'))) part WHERE part >= 16384) "
         "SELECT attrelid, e.xmin, e.oid, NULL AS number FROM down JOIN pg_enum e ON enumtypid = id "
         "UNION ALL SELECT down.attrelid, a.xmin, id, CASE WHEN attisdropped THEN 0 ELSE attnum END "
         "FROM down JOIN pg_type t ON t.oid = id "

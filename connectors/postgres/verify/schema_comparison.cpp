@@ -34,7 +34,9 @@ LEFT JOIN pg_attrdef d ON adrelid = attrelid AND adnum = attnum, LATERAL (VALUES
     'default')),
   ('enum labels', (WITH RECURSIVE nested AS (SELECT t.oid AS id UNION
       SELECT part FROM nested JOIN pg_type n ON n.oid = id, unnest(ARRAY[n.typelem, n.typbasetype]
-        || ARRAY(SELECT atttypid FROM pg_attribute WHERE attrelid = n.typrelid)) part)
+        || ARRAY(SELECT atttypid FROM pg_attribute WHERE attrelid = n.typrelid UNION ALL
+          SELECT rngsubtype FROM pg_range r WHERE n.typtype IN ('r', 'm')
+          AND id::text IN (rngtypid::text, to_jsonb(r) ->> 'rngmultitypid'))) part)
     SELECT string_agg(enumlabel, ', ' ORDER BY enumtypid::regtype::text COLLATE "C", enumsortorder)
     FROM pg_enum JOIN nested ON enumtypid = id)),
   ('attributes', @),
@@ -238,7 +240,8 @@ class schema_comparison {
             const auto copy = stored.find({name, each.string("kind")});
             if (copy == stored.end() || copy->second->text("sql") == each.text("sql")) continue;
             std::string text = "the target's " + table.text();
-            text += " lacks the " + each.string("kind") + " of " + name + ": the source has ";
+            text += each.text("kind") == "type" ? " differs in the " : " lacks the ";
+            text += each.string("kind") + " of " + name + ": the source has ";
             text += each.string("sql") + ", and the target " + copy->second->string("sql");
             if (each.text("kind") == "primary key")
                 text = "column " + name + " of " + table.text() +

@@ -19,6 +19,8 @@ inline constexpr std::string_view attributes_of_type = R"((
     SELECT part.id, path || part.name, place || part.rank
     FROM nested JOIN pg_type n ON n.oid = nested.id,
     LATERAL (SELECT unnest(ARRAY[n.typelem, n.typbasetype]), '{}'::name[], '{}'::int[] UNION ALL
+      SELECT rngsubtype, '{}', '{}' FROM pg_range r WHERE n.typtype IN ('r', 'm')
+      AND n.oid::text IN (rngtypid::text, to_jsonb(r) ->> 'rngmultitypid') UNION ALL
       SELECT atttypid, ARRAY[attname], ARRAY[attnum::int] FROM pg_attribute
       WHERE attrelid = n.typrelid AND attnum > 0 AND NOT attisdropped) part(id, name, rank)
     WHERE part.id <> 0)
