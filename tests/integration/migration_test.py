@@ -186,6 +186,25 @@ def transaction_metadata_continues():
                     for each in values(broker.address, "shop.public.t")] == [5]
 
 
+def a_message_shares_its_lsn_with_the_next_row():
+    """Connect has stopped after the message, or after the row."""
+    with Postgres() as database, Node() as broker:
+        database.sql("create table t (id int primary key); create publication p for table t")
+        for slot in ("message", "insert"):
+            database.sql(f"select pg_create_logical_replication_slot('{slot}', 'pgoutput')")
+        transaction, at = database.sql("""
+            with m as (select pg_logical_emit_message(true, 'own', ''))
+            insert into t select 1 from m returning txid_current(), (table m)""")[0]
+        database.sql("insert into t values (2)")
+        body = "".join(capture(database, name, lsn(at), lsn_proc=lsn(at), txId=transaction,
+                               messageType=name.upper()) for name in ("message", "insert"))
+        with Worker(body, broker.address):
+            await_equal(lambda: changes(broker.address, "message"), [("c", 1), ("c", 2)])
+            await_equal(lambda: changes(broker.address, "insert"), [("c", 2)])
+            for name in ("message", "insert"):
+                assert values(broker.address, name + ".message") == []
+
+
 def other_notation():
     """Connect had decimal.handling.mode = string."""
     other_keys("create table t (id numeric(10, 2) primary key)", '{"id":"2.00"}', "ASw=")
@@ -301,4 +320,4 @@ if __name__ == "__main__":
     needs_postgres()
     run_scenarios([start_offsets, other_keys, stop_within_a_key_change],
                   [no_keys, other_notation, truncate_comes_first, transaction_metadata_continues,
-                   debezium_under_load])
+                   a_message_shares_its_lsn_with_the_next_row, debezium_under_load])

@@ -36,12 +36,15 @@ bool is_within_snapshot(const offset_json& offset) {
 
 // Only Debezium's offsets have lsn_proc. Its rows of a snapshot belong to no streamed transaction.
 delivered_changes delivered_by_debezium(const offset_json& offset) {
-    const auto last = given_lsn(offset["lsn_proc"]);
-    if (!last.is_set() || last != given_lsn(offset["lsn"]) || !offset["snapshot"].is_null())
-        return {};
-    // The record of a transaction's beginning has the LSN of its first change.
+    const auto processed = given_lsn(offset["lsn_proc"]);
+    if (!processed.is_set() || !offset["snapshot"].is_null()) return {};
     const auto transaction = static_cast<std::uint32_t>(offset["txId"].integer().value_or(0));
+    const auto last = given_lsn(offset["lsn"]);
+    // These two kinds do not advance lsn_proc, and a later row may have the same LSN.
     if (offset["messageType"].string() == "BEGIN") return {.transaction = transaction, .last = {}};
+    if (offset["messageType"].string() == "MESSAGE")
+        return {.transaction = transaction, .last = last};
+    if (processed != last) return {};
     return {.transaction = transaction,
             .last = last,
             .count_at_last =

@@ -386,7 +386,10 @@ void stream_events::message(const pgoutput::message& of, const stream_item& item
         ends_batch_ |= backfill_->holds_stream();
     } else if (of.of.prefix != heartbeat_prefix && of.of.prefix != watermark_prefix) {
         change_place place = {.at = item.at, .now_us = now_us_};
-        if (was_delivered(item)) place.delivered = earlier_delivery::all;
+        // A message has the LSN of its end, which the next row may share.
+        const auto& delivered = reached_.delivered;
+        if (item.in != nullptr && item.in->id == delivered.transaction && item.at <= delivered.last)
+            place.delivered = earlier_delivery::all;
         with_.writer->message(of.of, item.in, place);
         if (place.delivered == earlier_delivery::none) ++with_.counted->counts().events;
     }
