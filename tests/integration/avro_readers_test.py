@@ -323,6 +323,7 @@ def type_changes_are_followed_or_are_a_problem():
                 assert server.value(f"select min(x) from {name}") == followed
             else:
                 worker.await_problem("which rounds or alters")
+            assert name != "nested" or "to_jsonb" not in worker.log(), worker.log()
             assert name != "decoded" or 'USING convert_from("x"' in worker.log(), worker.log()
 
 

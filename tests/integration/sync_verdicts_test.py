@@ -126,6 +126,35 @@ def a_replay_into_a_later_schema_gets_every_value(sync):
     assert list(sync.target.columns("p")) == ["id", "m", "b"]
 
 
+def replay_partitions(sync, migration, columns):
+    """A second partition is created within `migration`, and the target gets the last schema."""
+    table = "create table p(id int primary key, {}) partition by list (id);" \
+            "create table p1 partition of p for values in (1, 2);"
+    second = "create table p3 partition of p for values in (3, 4);"
+    sync.source(table.format("a int, b int") + "insert into p values (1, 10, 11)")
+    sync.start(MIRROR).streaming()
+    sync.source(migration.format(second + "insert into p values (3, 30, 31)") +
+                "; insert into p values (2, 20, 21), (4, 40, 41)")
+    sync.equal("p")
+    sync.weir.kill()
+    sync.target("drop table p; drop schema weir cascade;" + table.format(columns) + second)
+    sync.weir.start()
+
+
+@full_scenario
+def a_partition_under_an_intermediate_name_is_replayed(sync):
+    replay_partitions(sync, "alter table p rename a to m; {}; alter table p rename m to k",
+                      "k int, b int")
+    sync.equal("p")
+
+
+@full_scenario
+def a_partition_after_a_replayed_swap_is_a_problem(sync):
+    replay_partitions(sync, "alter table p rename a to m; alter table p rename b to a;"
+                            "alter table p rename m to b; {}", "b int, a int")
+    sync.problem("weir snapshot")
+
+
 @full_scenario
 def a_later_schema_with_another_key_names_the_remedy(sync):
     sync.source("create table t(h int primary key); insert into t values (1)")

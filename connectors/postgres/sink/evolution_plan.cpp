@@ -498,7 +498,10 @@ class evolution_planner : plan_draft {
         const bool can_follow =
             is_exact_ || is_promoted || (widens({existing.declared_type, type}) && !is_decoded);
         const bool is_encoded = type == "bytea" && existing.cast_type == "text" && !in_.has_events;
-        if (!is_exact_ && (lacks_cast(existing, type) || is_encoded)) {
+        // The JSON of a union names its branch.
+        const bool is_nested =
+            type == "jsonb" && !in_.has_events && !in_.now.is_view && existing.cast_type != "json";
+        if (!is_exact_ && (lacks_cast(existing, type) || is_encoded || is_nested)) {
             out_.warnings.push_back(
                 described(column) + " changed from " + earlier.type + " to " + column.type +
                 " in the source, so values are rejected or keep the former type; to follow, run: " +

@@ -40,6 +40,8 @@ struct evolution_plan {
     std::vector<shared_column_change> shared_changes;
     // Renamed by the user, while another column took the values under the former name.
     std::vector<std::string> displaced_columns;
+    // Renamed, and some partitions may have lost their values.
+    std::vector<std::string> uncertain_columns;
     // The columns whose values an alias gives to another one, each with the name of that one.
     std::map<std::string, std::string> copied_aliases;
     std::vector<alias_copy> updates;  // they follow the steps, and every mode allows them
@@ -72,8 +74,8 @@ struct evolution_input {
     bool is_only_feed = true;           // no other task or topic of the sink writes the table
     std::map<std::string, std::int64_t> former_numbers = {};  // of the table's columns, at `before`
     later_columns later = {};
-    // By OID: the partitions whose definitions may be ahead of their siblings'.
-    std::map<std::uint32_t, table_outline> waiting_partitions = {};
+    // With `later`: the attached partitions whose definitions are out of step with their siblings'.
+    std::vector<table_outline> waiting_partitions = {};
     // Is called with a step that the server has refused, and may attempt it again.
     std::function<database_result<void>(const database_error&, const evolution_attempt&)> force =
         {};

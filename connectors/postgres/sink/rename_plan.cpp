@@ -12,25 +12,9 @@ struct renaming {
     const outline_column* to;
 };
 
-// The OIDs of the partitions whose outlines already have the rename `one` of `all`.
-std::vector<std::string> renamed_partitions(
-    const std::map<std::uint32_t, table_outline>& partitions, const std::vector<renaming>& all,
-    const renaming& one) {
-    const auto is_reused = [&](const renaming& each) {
-        return std::ranges::count(all, each.to->name, &renaming::from) > 0;
-    };
-    std::vector<std::string> out;
-    for (const auto& [id, outline] : partitions) {
-        // Only the order shows an exchange of names.
-        std::vector<const outline_column*> places;
-        for (const auto& each : all) {
-            if (&each == &one || (is_reused(one) && (is_reused(each) || each.from == one.to->name)))
-                places.push_back(outline.find(each.to->name));
-        }
-        if (std::ranges::count(places, nullptr) == 0 && std::ranges::is_sorted(places))
-            out.push_back(std::to_string(id));
-    }
-    return out;
+// Whether the new name of `one` is the old name of another column.
+bool is_reused(const std::vector<renaming>& all, const renaming& one) {
+    return std::ranges::count(all, one.to->name, &renaming::from) > 0;
 }
 
 class rename_planner {
@@ -42,6 +26,7 @@ class rename_planner {
         auto all = renamings();
         for (const auto& each : all)
             draft_.note_change(each.from, each.to->name);
+        note_uncertain(all);
         if (has_renamed_already(all)) return move_values(all);
         for (const auto& each : all) {
             if (out_.later.unused.erase(each.to->name) > 0 && stored(each.to->name) != nullptr)
@@ -107,6 +92,25 @@ class rename_planner {
         return quote(each.to->name) + " = " + value_of(each);
     }
 
+    std::string merge_of(const renaming& each) {
+        const auto to = quote(each.to->name);
+        return to + " = coalesce(" + value_of(each) + ", " + to + ")";
+    }
+
+    // A later schema has all partitions attached, also those that are ahead of this rename or
+    // behind it. Only null shows under which name each has its values.
+    void note_uncertain(const std::vector<renaming>& all) {
+        for (const auto& each : all) {
+            const auto* target = stored(each.to->name);
+            const auto is_ambiguous = [&](const table_outline& other) {
+                return is_reused(all, each) || (target != nullptr && target->has_default) ||
+                       (other.find(each.from) != nullptr && other.find(each.to->name) != nullptr);
+            };
+            if (std::ranges::any_of(in_.waiting_partitions, is_ambiguous))
+                out_.uncertain_columns.push_back(each.to->name);
+        }
+    }
+
     // Whether the table was made from a later schema than the records, which has these renames.
     bool has_renamed_already(const std::vector<renaming>& all) {
         std::vector<std::int64_t> before;
@@ -121,7 +125,7 @@ class rename_planner {
             if (out_.later.unused.contains(each.to->name) &&
                 stored(each.to->name)->declared_type != stored(each.from)->declared_type)
                 return false;
-            has_later_name |= std::ranges::count(all, each.to->name, &renaming::from) == 0;
+            has_later_name |= !is_reused(all, each);
             has_types &= stored(each.to->name)->declared_type == in_.type_of(*each.to);
             before.push_back(stored(each.from)->number);
             after.push_back(stored(each.to->name)->number);
@@ -137,16 +141,11 @@ class rename_planner {
         std::vector<std::string> copies;
         std::vector<std::string> obsolete;
         for (const auto& each : all) {
-            // A partition that the source made after a rename has its values under the new name.
-            const auto renamed = renamed_partitions(in_.waiting_partitions, all, each);
-            const auto assign = [&](const std::string& name, const std::string& value) {
-                copies.push_back(quote(name) + " = " +
-                                 (renamed.empty()
-                                      ? value
-                                      : "CASE WHEN tableoid IN (" + base::join(renamed, ", ") +
-                                            ") THEN " + quote(name) + " ELSE " + value + " END"));
-            };
-            assign(each.to->name, value_of(each));
+            // A relative that the source made after the rename has its values under the new name.
+            const bool may_have_values =
+                draft_.is_shared(each.from) && !is_reused(all, each) &&
+                (in_.table->root.empty() || !in_.waiting_partitions.empty());
+            copies.push_back(may_have_values ? merge_of(each) : copy_of(each));
             const bool stays =
                 in_.later.contains(stored(each.from)) && can_be_null(*stored(each.from));
             if (stays && !draft_.is_shared(each.from)) out_.later.unused.insert(each.from);
@@ -156,19 +155,12 @@ class rename_planner {
                 continue;
             }
             draft_.allow_null(each.from);
-            assign(each.from, "NULL");
+            copies.push_back(quote(each.from) + " = NULL");
         }
         const auto& first = all.front().from;
-        auto sql = "UPDATE " +
+        draft_.add("UPDATE " +
                    (draft_.is_shared(first) ? draft_.owner_of(first) : in_.table->reference) +
-                   " SET " + base::join(copies, ", ");
-        // An inheriting table that was made after the renames has no values under the old names.
-        const auto has_value = [](const renaming& each) {
-            return quote(each.from) + " IS NOT NULL";
-        };
-        if (draft_.is_shared(first) && in_.table->root.empty())
-            sql += " WHERE " + base::join(all, " OR ", has_value);
-        draft_.add(std::move(sql));
+                   " SET " + base::join(copies, ", "));
         for (const auto& each : obsolete)
             draft_.drop_column(each);
     }

@@ -427,7 +427,7 @@ void table_notes::note_key_loss(noted_table& table) {
 void table_notes::note_column_loss(noted_table& table, const std::string& column) {
     const auto& feed = table.stored;
     set_flaw(table, "table " + feed.target.text() + " lacks the values of column " + column +
-                        ", which the sink dropped with that of a related table" +
+                        ", which the sink dropped or renamed in a related table" +
                         snapshot_advice(feed, options_));
 }
 

@@ -342,10 +342,7 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
                         .force = std::bind_front(on_refusal_, std::ref(feed))},
                        host_);
     if (!plan) return std::unexpected(plan.error());
-    shared_changes_ = std::move(plan->shared_changes);
-    feed.later = std::move(plan->later);
-    for (const auto& each : plan->displaced_columns)
-        notes_.note_displaced_column(*feed.noted, each);
+    note_columns(feed, *plan);
     if (keys == key_change::may_delete_rows) {
         const auto is_emptied = has_no_rows(table);
         if (!is_emptied) return std::unexpected(is_emptied.error());
@@ -360,17 +357,38 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
     return {};
 }
 
-std::map<std::uint32_t, table_outline> table_set::waiting_partitions(const table_feed& feed) {
-    std::map<std::uint32_t, table_outline> out;
-    if (feed.later.number_max == 0 || !feed.table->writer ||
-        feed.table->writer->table().root.empty())
-        return out;
-    for (const auto* each : all_feeds()) {
-        if (each != &feed && each->outline && each->outline->awaits_siblings && each->table->writer)
-            out[each->table->writer->table().id] =
-                as_configured(*each->outline, options_, each->stored.topic);
+// The defined partitions with the same root as the feed's table, including itself.
+std::vector<table_feed*> table_set::partitions_beside(const table_feed& feed) {
+    const auto root_of = [](const table_feed& of) {
+        return of.table->writer ? std::string_view(of.table->writer->table().root) : "";
+    };
+    if (root_of(feed).empty()) return {};
+    auto out = all_feeds();
+    std::erase_if(out, [&](const table_feed* each) {
+        return !each->has_definition || !each->outline || root_of(*each) != root_of(feed);
+    });
+    return out;
+}
+
+std::vector<table_outline> table_set::waiting_partitions(const table_feed& feed) {
+    std::vector<table_outline> out;
+    if (feed.later.number_max == 0) return out;
+    for (const auto* each : partitions_beside(feed)) {
+        if (each->outline->awaits_siblings)
+            out.push_back(as_configured(*each->outline, options_, each->stored.topic));
     }
     return out;
+}
+
+void table_set::note_columns(table_feed& feed, evolution_plan& plan) {
+    shared_changes_ = std::move(plan.shared_changes);
+    feed.later = std::move(plan.later);
+    for (const auto& each : plan.displaced_columns)
+        notes_.note_displaced_column(*feed.noted, each);
+    for (const auto& column : plan.uncertain_columns) {
+        for (auto* each : partitions_beside(feed))
+            notes_.note_column_loss(*each->noted, column);
+    }
 }
 
 // Nothing if the table may have been fitted to other records.
