@@ -192,12 +192,18 @@ void key_notations::add(std::string_view stored) {
     for (const auto& [name, type] : floats_)
         has_long_float_ |= has_extra_digits(type, number_in(stored, name));
     for (auto& each : columns_) {
-        const auto look = look_of(each.encoding, value_in(stored, each.name).text);
+        const auto value = value_in(stored, each.name);
+        const auto look = look_of(each.encoding, value.text);
+        // Debezium reads a negative scale as one above 1,000.
+        has_long_decimal_ |= is_decimal(each.encoding) && value.text.size() > 500;
         if (!look.empty()) each.seen.insert(look);
     }
 }
 
 std::string key_notations::difference() const {
+    if (has_long_decimal_)
+        return "the topic has a decimal with a thousand digits, as Debezium writes a negative "
+               "scale";
     if (has_long_float_)
         return "the topic has a floating-point number with the extra digits of Java 18 or older";
     for (const auto& each : columns_) {

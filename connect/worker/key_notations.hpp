@@ -33,6 +33,7 @@ class key_notations {
     std::vector<column> columns_;
     std::vector<std::pair<std::string, data::encoding>> floats_;
     bool has_long_float_ = false;
+    bool has_long_decimal_ = false;
 };
 
 }  // namespace weir::connect::worker

@@ -41,6 +41,12 @@ TEST(key_notations, finds_another_mode) {
         EXPECT_TRUE(compare_values(type, own, stored).contains(wanted)) << own << ": " << wanted;
 }
 
+TEST(key_notations, finds_the_digits_of_a_negative_scale) {
+    const auto stored = "\"1200." + std::string(2046, '0') + '"';
+    EXPECT_TRUE(
+        compare_values(encoding::decimal, R"("DA==")", {stored}).contains("negative scale"));
+}
+
 TEST(key_notations, finds_the_floats_of_an_older_java) {
     EXPECT_NE(compare_values(encoding::float32, "0.1", {"0.5", "1.10000005E10"}), "");
     EXPECT_NE(compare_values(encoding::float64, "0.1", {"1.9999999999999998E23"}), "");
