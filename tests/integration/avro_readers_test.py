@@ -306,6 +306,10 @@ def type_changes_are_followed_or_are_a_problem():
                "parsed": ([("int", b"\2"), ("string", b"\00407")], None),
                "encoded": ([("string", b"\2a"), ("bytes", b"\2b")], None),
                "decoded": ([("bytes", b"\2a"), ("string", b"\2b")], None),
+               "items": ([({"type": "array", "items": each}, b"\2\2a\0")
+                          for each in ("bytes", "string")], None),
+               "octets": ([({"type": "array", "items": each}, b"\2\2a\0")
+                           for each in ("string", "bytes")], None),
                "nested": ([("string", b"\2a"), (["string", "int"], b"\0\2b")], None)}
     for name, (versions, followed) in changes.items():
         options = {"dsn": server.dsn(), "from": [name],

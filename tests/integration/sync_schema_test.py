@@ -178,6 +178,19 @@ def renamed_label_in_a_range_is_back_filled(sync):
 
 
 @full_scenario
+def a_column_that_parses_the_new_text_is_a_problem(sync):
+    types = ("int[]", "jsonb[]", "bytea[]", "uuid", "boolean", "inet")
+    for at, each in enumerate(types):
+        sync.source(f"create table t{at}(id int primary key, a {each})")
+    sync.start().streaming()
+    for at, each in enumerate(types):
+        text = "text[]" if each.endswith("[]") else "text"
+        sync.source(f"alter table t{at} alter a type {text}; insert into t{at} values (1)")
+    sync.expect("select count(*) from weir.notes where definition->>'difference' ~ 'alters'", 6)
+    sync.problem("which rounds or alters")
+
+
+@full_scenario
 def added_and_recreated_tables_are_back_filled(sync):
     sync.source(ITEMS + ROWS + "create table gone(id int primary key); insert into gone values (1)")
     sync.start(EVOLVING).identical("items", "gone")

@@ -47,8 +47,15 @@ std::string caution_of(const target_column& column, const outline_column& source
            source.base_type();
 }
 
+bool is_text(std::string_view type) {
+    return type == "text" || type.starts_with("character") || type == "bpchar" ||
+           type.ends_with("citext");
+}
+
 bool rounds(const target_column& column, std::string_view type) {
-    if (column.cast_type == "name") return type == "text" || type.starts_with("character");
+    type = element_of(type);
+    const auto stored = element_of(column.cast_type);
+    if (stored == "name") return is_text(type);
     if (column.family == type_family::jsonb) return type == "json";
     if (!may_round(column)) return false;
     const bool loses_zone = column.cast_type.contains("without") && type.contains("with time zone");
@@ -56,10 +63,8 @@ bool rounds(const target_column& column, std::string_view type) {
         return true;
     if (column.family == type_family::date) return type.starts_with("timestamp");
     const bool is_decimal = type.starts_with("numeric");
-    const auto stored = element_of(column.cast_type);
-    const bool is_long = is_decimal || element_of(type) == "bigint";
-    if (stored == "real")
-        return is_long || element_of(type) == "integer" || element_of(type) == "double precision";
+    const bool is_long = is_decimal || type == "bigint";
+    if (stored == "real") return is_long || type == "integer" || type == "double precision";
     if (stored == "double precision") return is_long;
     const bool has_fraction = is_decimal || type == "real" || type == "double precision" ||
                               type.starts_with("time") || type.starts_with("interval");
@@ -207,20 +212,23 @@ std::vector<std::string> roundings_of(const outline_change& change, const target
         const auto index = table.index_of(each.name);
         if (earlier == nullptr || earlier->has_type_of(each) || !index) continue;
         const auto& column = table.columns[*index];
-        const bool parses_text =
-            each.type == "text" && (column.family == type_family::number ||
-                                    column.family == type_family::decimal || may_round(column));
+        const auto base_type = each.base_type();
+        const auto type = element_of(base_type);
+        const auto stored = element_of(column.cast_type);
+        // Without `exact`, a string is written to a JSON column as a JSON string.
+        const bool keeps_text = is_text(stored) || column.family == type_family::json ||
+                                (column.family == type_family::jsonb && !change.now.is_exact);
+        const bool parses_text = is_text(type) && !keeps_text;
         const bool is_encoded =
-            (each.type == "text" || each.type == "numeric") && column.family == type_family::bytea;
+            (is_text(type) || type == "numeric") && column.family == type_family::bytea;
         // A string that has become a union or a record.
         const bool is_nested = !is_captured && !change.now.is_view && earlier->type == "text" &&
                                each.type == "jsonb" && column.cast_type == "text";
-        const bool is_hexadecimal =
-            !is_captured && each.type == "bytea" && column.cast_type == "text";
+        const bool is_hexadecimal = !is_captured && type == "bytea" && stored == "text";
         // The reset that follows writes the values again.
         const bool lacks_cast =
             is_nested || is_hexadecimal || (is_encoded && each.type != "text") ||
-            (column.family == type_family::time && each.type.starts_with("timestamp"));
+            (column.family == type_family::time && type.starts_with("timestamp"));
         const auto* cast = lacks_cast ? " USING NULL" : "";
         const bool is_altered = parses_text || is_encoded || is_nested || is_hexadecimal;
         if (!is_altered && !rounds(column, each.base_type())) continue;

@@ -39,10 +39,13 @@ bool lacks_cast(const target_column& stored, std::string_view type) {
     const auto is_time = [](std::string_view name) {
         return name.starts_with("time") || name == "date";
     };
+    const bool is_array = type.ends_with("[]");
+    if (is_array) type.remove_suffix(2);
     if (stored.family == type_family::number) return is_time(type);
-    if (stored.family == type_family::bytea) return type.starts_with("numeric");
+    if (stored.family == type_family::bytea) return type.starts_with("numeric") || is_array;
     if (stored.family == type_family::decimal) return type == "bytea";
-    return is_time(stored.cast_type) && (type == "bigint" || type == "integer");
+    return is_time(stored.cast_type.substr(0, stored.cast_type.find('['))) &&
+           (type == "bigint" || type == "integer");
 }
 
 class evolution_planner : plan_draft {
@@ -497,7 +500,8 @@ class evolution_planner : plan_draft {
             (type == "real" || type == "double precision");
         const bool can_follow =
             is_exact_ || is_promoted || (widens({existing.declared_type, type}) && !is_decoded);
-        const bool is_encoded = type == "bytea" && existing.cast_type == "text" && !in_.has_events;
+        const bool is_encoded =
+            type.starts_with("bytea") && existing.cast_type.starts_with("text") && !in_.has_events;
         // The JSON of a union names its branch.
         const bool is_nested =
             type == "jsonb" && !in_.has_events && !in_.now.is_view && existing.cast_type != "json";
@@ -505,7 +509,7 @@ class evolution_planner : plan_draft {
             out_.warnings.push_back(
                 described(column) + " changed from " + earlier.type + " to " + column.type +
                 " in the source, so values are rejected or keep the former type; to follow, run: " +
-                change + "NULL; then reset the sink");
+                change + "NULL; then reset the sink, which writes the values again");
             return;
         }
         if (!is_full_ || !can_follow) {
