@@ -165,6 +165,11 @@ std::string_view number_in(std::string_view key, const std::string& column) {
     return key.substr(0, key.find_first_not_of("0123456789.E-"));
 }
 
+// Debezium reads a negative scale as one above 1,000.
+bool is_long_decimal(std::string_view key, const std::string& column) {
+    return std::max(number_in(key, column).size(), value_in(key, column).text.size()) > 500;
+}
+
 // Java 18 and older write some numbers with more digits than they need.
 bool has_extra_digits(encoding type, std::string_view text) {
     const auto narrow = data::parse_float(text);
@@ -181,6 +186,7 @@ key_notations::key_notations(std::string_view own, const data::typed_columns& co
     for (const auto& [name, type] : columns) {
         if (!type.is_array && (type.is == encoding::float32 || type.is == encoding::float64))
             floats_.emplace_back(name, type.is);
+        if (is_decimal(type.is) && !is_long_decimal(own, name)) short_decimals_.push_back(name);
         const auto value = value_in(own, name);
         const auto notation = notation_of(type.is, value);
         if (type.is_array || notation.empty()) continue;
@@ -189,13 +195,12 @@ key_notations::key_notations(std::string_view own, const data::typed_columns& co
 }
 
 void key_notations::add(std::string_view stored) {
+    for (const auto& name : short_decimals_)
+        has_long_decimal_ |= is_long_decimal(stored, name);
     for (const auto& [name, type] : floats_)
         has_long_float_ |= has_extra_digits(type, number_in(stored, name));
     for (auto& each : columns_) {
-        const auto value = value_in(stored, each.name);
-        const auto look = look_of(each.encoding, value.text);
-        // Debezium reads a negative scale as one above 1,000.
-        has_long_decimal_ |= is_decimal(each.encoding) && value.text.size() > 500;
+        const auto look = look_of(each.encoding, value_in(stored, each.name).text);
         if (!look.empty()) each.seen.insert(look);
     }
 }

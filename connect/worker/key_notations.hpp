@@ -32,6 +32,7 @@ class key_notations {
 
     std::vector<column> columns_;
     std::vector<std::pair<std::string, data::encoding>> floats_;
+    std::vector<std::string> short_decimals_;  // in the own key
     bool has_long_float_ = false;
     bool has_long_decimal_ = false;
 };

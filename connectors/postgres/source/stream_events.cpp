@@ -244,7 +244,7 @@ std::optional<open_failure> stream_events::handle(const stream_item& item) {
 void stream_events::end(const stream_item& item) {
     const auto& delivered = reached_.delivered;
     const bool is_delivered =
-        item.in->id == delivered.transaction && delivered.last >= item.in->commit;
+        item.in->id == delivered.transaction && delivered.last > item.in->commit;
     if (!is_delivered) with_.writer->end(*item.in);
     auto& counts = with_.counted->counts();
     collisions_.end_transaction();

@@ -45,6 +45,9 @@ TEST(key_notations, finds_the_digits_of_a_negative_scale) {
     const auto stored = "\"1200." + std::string(2046, '0') + '"';
     EXPECT_TRUE(
         compare_values(encoding::decimal, R"("DA==")", {stored}).contains("negative scale"));
+    const auto digits = "Struct{id=1200." + std::string(2046, '0') + '}';
+    EXPECT_NE(compare(encoding::decimal, "Struct{id=1200}", {digits}), "");
+    EXPECT_EQ(compare(encoding::decimal, digits, {digits}), "");
 }
 
 TEST(key_notations, finds_the_floats_of_an_older_java) {
