@@ -179,7 +179,7 @@ def renamed_label_in_a_range_is_back_filled(sync):
 
 @full_scenario
 def a_column_that_parses_the_new_text_is_a_problem(sync):
-    types = ("int[]", "jsonb[]", "bytea[]", "uuid", "boolean", "inet")
+    types = ("int[]", "jsonb[]", "bytea[]", "uuid", "boolean", "char(5)")
     for at, each in enumerate(types):
         sync.source(f"create table t{at}(id int primary key, a {each})")
     sync.start().streaming()

@@ -218,7 +218,11 @@ std::vector<std::string> roundings_of(const outline_change& change, const target
         // Without `exact`, a string is written to a JSON column as a JSON string.
         const bool keeps_text = is_text(stored) || column.family == type_family::json ||
                                 (column.family == type_family::jsonb && !change.now.is_exact);
-        const bool parses_text = is_text(type) && !keeps_text;
+        // An enum keeps or rejects a value, and char(n) pads it.
+        const bool was_text =
+            is_text(element_of(earlier->base_type())) || !earlier->enum_name.empty();
+        const bool pads = stored == "bpchar" && base_type != column.base_type;
+        const bool parses_text = is_text(type) && (pads || (!keeps_text && !was_text));
         const bool is_encoded =
             (is_text(type) || type == "numeric") && column.family == type_family::bytea;
         // A string that has become a union or a record.

@@ -102,11 +102,16 @@ class rename_planner {
     void note_uncertain(const std::vector<renaming>& all) {
         for (const auto& each : all) {
             const auto* target = stored(each.to->name);
+            const bool hides_null =
+                target != nullptr && target->has_default && !each.to->is_required;
             const auto is_ambiguous = [&](const table_outline& other) {
-                return is_reused(all, each) || (target != nullptr && target->has_default) ||
+                return is_reused(all, each) || hides_null ||
                        (other.find(each.from) != nullptr && other.find(each.to->name) != nullptr);
             };
-            if (std::ranges::any_of(in_.waiting_partitions, is_ambiguous))
+            const bool is_inherited =
+                in_.table->root.empty() && draft_.is_shared(each.from) && !is_reused(all, each);
+            if (std::ranges::any_of(in_.waiting_partitions, is_ambiguous) ||
+                (is_inherited && hides_null && in_.later.contains(target)))
                 out_.uncertain_columns.push_back(each.to->name);
         }
     }

@@ -386,6 +386,7 @@ void table_set::note_columns(table_feed& feed, evolution_plan& plan) {
     for (const auto& each : plan.displaced_columns)
         notes_.note_displaced_column(*feed.noted, each);
     for (const auto& column : plan.uncertain_columns) {
+        notes_.note_column_loss(*feed.noted, column);
         for (auto* each : partitions_beside(feed))
             notes_.note_column_loss(*each->noted, column);
     }
