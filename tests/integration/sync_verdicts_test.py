@@ -25,6 +25,18 @@ def cutover_compares_the_schemas(sync):
 
 
 @full_scenario
+def cutover_compares_what_a_collation_means(sync):
+    table = """create collation sorted (provider = icu, locale = '{}');
+        create collation equal (provider = icu, locale = 'und', deterministic = {});
+        create table t(id int primary key, a text collate sorted, b text collate equal)"""
+    sync.source(table.format("sv", "false"))
+    sync.target(table.format("en", "true"))
+    sync.start().streaming()
+    text = sync.verb("cutover", 1)
+    assert "the locale of a" in text and "the collation of b" in text, text
+
+
+@full_scenario
 def cutover_compares_domain_defaults_and_names(sync):
     sync.source("""create domain state as text default 'new';
         create table t(id int constraint own_name primary key, a state);

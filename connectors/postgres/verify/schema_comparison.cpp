@@ -30,8 +30,11 @@ LEFT JOIN pg_attrdef d ON adrelid = attrelid AND adnum = attnum, LATERAL (VALUES
       pg_get_serial_sequence(coalesce(pg_partition_root(attrelid), attrelid::regclass)::text,
         attname)) THEN 'a sequence'
     ELSE coalesce(pg_get_expr(adbin, 0), pg_get_expr(typdefaultbin, 0), 'none') END),
-  ('collation', coalesce((SELECT collname::text FROM pg_collation WHERE oid = attcollation),
-    'default')),
+  ('collation', coalesce((SELECT collname || CASE WHEN collisdeterministic THEN ''
+    ELSE ' (nondeterministic)' END FROM pg_collation WHERE oid = attcollation), 'default')),
+  ('locale', (SELECT concat_ws(' ', collprovider, coalesce(to_jsonb(c) ->> 'colllocale',
+    to_jsonb(c) ->> 'colliculocale', collcollate), nullif(collctype, collcollate),
+    to_jsonb(c) ->> 'collicurules') FROM pg_collation c WHERE oid = attcollation AND oid >= 16384)),
   ('enum labels', (WITH RECURSIVE nested AS (SELECT t.oid AS id UNION
       SELECT part FROM nested JOIN pg_type n ON n.oid = id, unnest(ARRAY[n.typelem, n.typbasetype]
         || ARRAY(SELECT atttypid FROM pg_attribute WHERE attrelid = n.typrelid UNION ALL
@@ -223,6 +226,8 @@ class schema_comparison {
     bool changes_results(const named_row& source, const named_row& copy) const {
         // The sink takes the records' key for the primary key, also if the source has none.
         if (source.text("kind") == "primary key") return source.text("sql") == "yes";
+        // Postgres 16 and later store ICU locales in another form.
+        if (source.text("kind") == "locale") return have_same_version();
         if (source.text("kind") != "default") return source.text("kind") != "type";
         // The cutover sets the target's sequence from the source's, but only for one column.
         if (copy.text("sql") == "a sequence" && source.text("sql").starts_with("nextval("))
