@@ -168,6 +168,21 @@ def a_partition_after_a_replayed_swap_is_a_problem(sync):
 
 
 @full_scenario
+def a_default_hides_the_nulls_of_inheriting_tables(sync):
+    tables = """create table p(id int primary key, {} int default 7);
+        create table c(primary key (id)) inherits (p)"""
+    sync.source(tables.format("a") + "; insert into p values (1, null); insert into c table p")
+    sync.start(MIRROR).streaming()
+    sync.source("alter table p rename a to b; insert into p values (2); insert into c values (3)")
+    sync.equal("p")
+    sync.weir.kill()
+    sync.target("drop table p cascade; drop schema weir cascade;" + tables.format("b"))
+    sync.weir.start()
+    sync.expect("select target_table from weir.notes where definition->>'flaw' ~ 'column b'",
+                "c", "p")
+
+
+@full_scenario
 def a_later_schema_with_another_key_names_the_remedy(sync):
     sync.source("create table t(h int primary key); insert into t values (1)")
     sync.start(MIRROR).streaming()

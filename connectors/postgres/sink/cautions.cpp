@@ -71,6 +71,20 @@ bool rounds(const target_column& column, std::string_view type) {
     return has_fraction && digits_of(type) > digits_of(column.base_type);
 }
 
+// Whether the column changes the values of `now`, which has a text type.
+bool alters_text(const target_column& column, const outline_column& earlier,
+                 const outline_column& now, bool is_exact) {
+    const auto stored = element_of(column.cast_type);
+    if (column.is_array && !now.base_type().ends_with("[]")) return true;
+    if (stored == "bpchar") return now.base_type() != column.base_type;
+    if (is_text(stored) || column.family == type_family::json) return false;
+    // Without `exact`, a string is written to a JSON column as a JSON string.
+    if (column.family == type_family::jsonb) return is_exact;
+    if (column.family != type_family::other) return true;
+    // An enum keeps or rejects a value. A type such as uuid may be the user's choice for text.
+    return earlier.enum_name.empty() && !is_text(element_of(earlier.base_type()));
+}
+
 bool is_hashed_by_parent(const table_outline& outline, const std::string& column) {
     return outline.parents && std::ranges::any_of(*outline.parents, [&](const auto& each) {
                if (!each.partitioning.starts_with("HASH (")) return false;
@@ -215,14 +229,8 @@ std::vector<std::string> roundings_of(const outline_change& change, const target
         const auto base_type = each.base_type();
         const auto type = element_of(base_type);
         const auto stored = element_of(column.cast_type);
-        // Without `exact`, a string is written to a JSON column as a JSON string.
-        const bool keeps_text = is_text(stored) || column.family == type_family::json ||
-                                (column.family == type_family::jsonb && !change.now.is_exact);
-        // An enum keeps or rejects a value, and char(n) pads it.
-        const bool was_text =
-            is_text(element_of(earlier->base_type())) || !earlier->enum_name.empty();
-        const bool pads = stored == "bpchar" && base_type != column.base_type;
-        const bool parses_text = is_text(type) && (pads || (!keeps_text && !was_text));
+        const bool parses_text =
+            is_text(type) && alters_text(column, *earlier, each, change.now.is_exact);
         const bool is_encoded =
             (is_text(type) || type == "numeric") && column.family == type_family::bytea;
         // A string that has become a union or a record.

@@ -12,6 +12,7 @@ struct shared_column_change {
     std::string owner;  // quoted: the topmost of them
     std::string from;
     std::string to;  // empty: it is dropped
+    bool may_lose_values = false;
 };
 
 struct evolution_step {
@@ -40,8 +41,6 @@ struct evolution_plan {
     std::vector<shared_column_change> shared_changes;
     // Renamed by the user, while another column took the values under the former name.
     std::vector<std::string> displaced_columns;
-    // Renamed, and some partitions may have lost their values.
-    std::vector<std::string> uncertain_columns;
     // The columns whose values an alias gives to another one, each with the name of that one.
     std::map<std::string, std::string> copied_aliases;
     std::vector<alias_copy> updates;  // they follow the steps, and every mode allows them

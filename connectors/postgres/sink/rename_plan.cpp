@@ -97,13 +97,18 @@ class rename_planner {
         return to + " = coalesce(" + value_of(each) + ", " + to + ")";
     }
 
+    void note_loss(const renaming& column) {
+        for (auto& each : out_.shared_changes)
+            each.may_lose_values |= each.to == column.to->name;
+    }
+
     // A later schema has all partitions attached, also those that are ahead of this rename or
     // behind it. Only null shows under which name each has its values.
     void note_uncertain(const std::vector<renaming>& all) {
         for (const auto& each : all) {
             const auto* target = stored(each.to->name);
             const bool hides_null =
-                target != nullptr && target->has_default && !each.to->is_required;
+                target != nullptr && target->has_default && !each.to->is_required_in_root;
             const auto is_ambiguous = [&](const table_outline& other) {
                 return is_reused(all, each) || hides_null ||
                        (other.find(each.from) != nullptr && other.find(each.to->name) != nullptr);
@@ -112,7 +117,7 @@ class rename_planner {
                 in_.table->root.empty() && draft_.is_shared(each.from) && !is_reused(all, each);
             if (std::ranges::any_of(in_.waiting_partitions, is_ambiguous) ||
                 (is_inherited && hides_null && in_.later.contains(target)))
-                out_.uncertain_columns.push_back(each.to->name);
+                note_loss(each);
         }
     }
 

@@ -236,8 +236,11 @@ database_result<void> schema_follower::follow_relatives(
         const auto family = tree_.family_of(change.owner);
         if (!family) return std::unexpected(family.error());
         for (auto* each : tables_.all_feeds()) {
-            if (each == &feed || !each->outline || !each->outline->is_exact) continue;
+            if (!each->outline || !each->outline->is_exact) continue;
             if (std::ranges::count(*family, each->table->name) == 0) continue;
+            if (change.may_lose_values && each->noted != nullptr)
+                tables_.notes().note_column_loss(*each->noted, change.to);
+            if (each == &feed) continue;
             for (const auto& column : each->outline->columns) {
                 if (options_.stored_name(column.name) == change.from)
                     renames[each][column.name] = change.to;

@@ -357,24 +357,13 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
     return {};
 }
 
-// The defined partitions with the same root as the feed's table, including itself.
-std::vector<table_feed*> table_set::partitions_beside(const table_feed& feed) {
-    const auto root_of = [](const table_feed& of) {
-        return of.table->writer ? std::string_view(of.table->writer->table().root) : "";
-    };
-    if (root_of(feed).empty()) return {};
-    auto out = all_feeds();
-    std::erase_if(out, [&](const table_feed* each) {
-        return !each->has_definition || !each->outline || root_of(*each) != root_of(feed);
-    });
-    return out;
-}
-
 std::vector<table_outline> table_set::waiting_partitions(const table_feed& feed) {
     std::vector<table_outline> out;
-    if (feed.later.number_max == 0) return out;
-    for (const auto* each : partitions_beside(feed)) {
-        if (each->outline->awaits_siblings)
+    if (feed.later.number_max == 0 || !feed.table->writer) return out;
+    const auto& root = feed.table->writer->table().root;
+    for (const auto* each : root.empty() ? std::vector<table_feed*>() : all_feeds()) {
+        const bool is_sibling = each->table->writer && each->table->writer->table().root == root;
+        if (is_sibling && each->has_definition && each->outline && each->outline->awaits_siblings)
             out.push_back(as_configured(*each->outline, options_, each->stored.topic));
     }
     return out;
@@ -385,11 +374,6 @@ void table_set::note_columns(table_feed& feed, evolution_plan& plan) {
     feed.later = std::move(plan.later);
     for (const auto& each : plan.displaced_columns)
         notes_.note_displaced_column(*feed.noted, each);
-    for (const auto& column : plan.uncertain_columns) {
-        notes_.note_column_loss(*feed.noted, column);
-        for (auto* each : partitions_beside(feed))
-            notes_.note_column_loss(*each->noted, column);
-    }
 }
 
 // Nothing if the table may have been fitted to other records.

@@ -128,7 +128,6 @@ class table_set {
     void forget_unsure_defaults(table_feed& feed, table_outline& outline);
     std::optional<table_outline> outline_before(const table_feed& feed,
                                                 const table_outline& now) const;
-    std::vector<table_feed*> partitions_beside(const table_feed& feed);
     std::vector<table_outline> waiting_partitions(const table_feed& feed);
     void note_columns(table_feed& feed, evolution_plan& plan);
     void find_later_columns(table_feed& feed, const table_outline& outline,

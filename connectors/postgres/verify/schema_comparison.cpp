@@ -32,8 +32,9 @@ LEFT JOIN pg_attrdef d ON adrelid = attrelid AND adnum = attnum, LATERAL (VALUES
     ELSE coalesce(pg_get_expr(adbin, 0), pg_get_expr(typdefaultbin, 0), 'none') END),
   ('collation', coalesce((SELECT collname || CASE WHEN collisdeterministic THEN ''
     ELSE ' (nondeterministic)' END FROM pg_collation WHERE oid = attcollation), 'default')),
-  ('locale', (SELECT concat_ws(' ', collprovider, coalesce(to_jsonb(c) ->> 'colllocale',
-    to_jsonb(c) ->> 'colliculocale', collcollate), nullif(collctype, collcollate),
+  ('locale', (SELECT concat_ws(' ', collprovider, lower(translate(concat_ws('/', coalesce(
+    to_jsonb(c) ->> 'colllocale', to_jsonb(c) ->> 'colliculocale', collcollate),
+    nullif(collctype, collcollate)), '-_', '')),
     to_jsonb(c) ->> 'collicurules') FROM pg_collation c WHERE oid = attcollation AND oid >= 16384)),
   ('enum labels', (WITH RECURSIVE nested AS (SELECT t.oid AS id UNION
       SELECT part FROM nested JOIN pg_type n ON n.oid = id, unnest(ARRAY[n.typelem, n.typbasetype]
