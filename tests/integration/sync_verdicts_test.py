@@ -475,6 +475,18 @@ def an_unlogged_source_table_is_a_problem(sync):
 
 
 @full_scenario
+def tables_with_the_same_dotted_name_are_a_problem(sync):
+    sync.source("""create schema "a.b"; create table "a.b".c(id int primary key);
+        create schema a; create table a."b.c"(id int primary key);
+        insert into "a.b".c values (1); insert into a."b.c" values (2)""")
+    sync.start(MIRROR)
+    sync.until(lambda: "same name without quotes" in sync.weir.page("/health"), "a problem")
+    sync.source('alter table "a.b".c rename to d')
+    sync.expect('table "a.b".d', 1)
+    sync.expect('table a."b.c"', 2)
+
+
+@full_scenario
 def verify_finds_what_the_default_format_loses(sync):
     sync.both("create table t(id int primary key, i interval, n numeric)")
     sync.source("insert into t values (1, '1 day', 1), (2, '1 hour', 1.500), (3, '24 hours', 1.5)")

@@ -226,7 +226,7 @@ std::vector<std::string> roundings_of(const outline_change& change, const target
         const auto index = table.index_of(each.name);
         if (earlier == nullptr || earlier->has_type_of(each) || !index) continue;
         const auto& column = table.columns[*index];
-        const auto base_type = each.base_type();
+        const auto& base_type = each.base_type();
         const auto type = element_of(base_type);
         const auto stored = element_of(column.cast_type);
         const bool parses_text =

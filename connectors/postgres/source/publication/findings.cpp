@@ -1,6 +1,7 @@
 #include "connectors/postgres/source/publication/findings.hpp"
 
 #include <algorithm>
+#include <map>
 #include <unordered_set>
 
 #include "base/text/lists.hpp"
@@ -43,6 +44,7 @@ class capture_judgement {
             if (each.captured) judge_column_list(each);
             if (settings_.events.format == event_format::exact) judge_key(each);
         }
+        if (settings_.events.format == event_format::exact) judge_dotted_names(captured);
         if (!via_root()) judge_roots(captured);
         judge_publication();
         judge_other_tables();
@@ -68,6 +70,20 @@ class capture_judgement {
                           "transaction, one is missing from the topic until the table is "
                           "back-filled (snapshot.repair). To avoid this, make the key NOT "
                           "DEFERRABLE or set message.key.columns");
+        }
+    }
+
+    // Definitions and back-fills are kept by SCHEMA.TABLE.
+    void judge_dotted_names(const std::vector<const table_facts*>& captured) {
+        std::map<string, const table_facts*> names;
+        for (const auto* each : captured) {
+            const auto* first = names.try_emplace(each->name(), each).first->second;
+            if (first == each) continue;
+            out_.warn("tables",
+                      sql_name(first->of) + " and " + sql_name(each->of) +
+                          " have the same name without quotes, so a copy lacks the rows of one; "
+                          "rename one of them, and then run `weir snapshot`",
+                      run_effect::problem);
         }
     }
 
