@@ -1,5 +1,6 @@
 #include "connect/migration/takeover.hpp"
 
+#include "base/text/ascii.hpp"
 #include "connect/configs/connector_classes.hpp"
 
 namespace weir::connect::migration {
@@ -96,10 +97,14 @@ void keep_headers(section& source) {
 void note_tombstone_headers(section& source) {
     constexpr std::string_view option = "add.headers";
     for (const auto& [key, headers] : source.given) {
-        if (!key.starts_with("transforms.") || !key.ends_with(option) || headers == "op") continue;
+        if (!key.starts_with("transforms.") || !key.ends_with(option)) continue;
+        const bool has_only_op =
+            headers == "op" || (headers.starts_with("op:") && !headers.contains(','));
+        if (headers.empty() || has_only_op) continue;
         const auto step = key.substr(0, key.size() - option.size());
-        if (source.value(step + "delete.tombstone.handling.mode") == "rewrite-with-tombstone" ||
-            source.value(step + "drop.tombstones") == "false")
+        const auto mode = base::lower(source.value(step + "delete.tombstone.handling.mode"));
+        if (mode.empty() ? base::lower(source.value(step + "drop.tombstones")) == "false"
+                         : mode == "rewrite-with-tombstone")
             source.comment(
                 note_label, key,
                 "a tombstone gets only the header for op, whereas Debezium also gives it "

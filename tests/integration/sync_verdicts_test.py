@@ -183,6 +183,22 @@ def a_default_hides_the_nulls_of_inheriting_tables(sync):
 
 
 @full_scenario
+def a_replayed_swap_in_inheriting_tables_is_a_problem(sync):
+    child = "create table c(primary key (id)) inherits (p);"
+    sync.source("create table p(id int primary key, a int, b int); insert into p values (1, 2, 3)")
+    sync.start(MIRROR).streaming()
+    sync.source(f"""alter table p rename a to m; alter table p rename b to a;
+        alter table p rename m to b; {child} insert into c values (3, 4, 5);
+        insert into p values (2, 6, 7)""")
+    sync.equal("p")
+    sync.weir.kill()
+    sync.target("drop table p cascade; drop schema weir cascade;"
+                "create table p(id int primary key, b int, a int);" + child)
+    sync.weir.start()
+    sync.problem("weir snapshot")
+
+
+@full_scenario
 def a_later_schema_with_another_key_names_the_remedy(sync):
     sync.source("create table t(h int primary key); insert into t values (1)")
     sync.start(MIRROR).streaming()

@@ -102,21 +102,23 @@ class rename_planner {
             each.may_lose_values |= each.to == column.to->name;
     }
 
-    // A later schema has all partitions attached, also those that are ahead of this rename or
-    // behind it. Only null shows under which name each has its values.
+    // A later schema has all relatives attached, also those that are ahead of this rename or behind
+    // it. Only null shows under which name each has its values.
     void note_uncertain(const std::vector<renaming>& all) {
         for (const auto& each : all) {
             const auto* target = stored(each.to->name);
-            const bool hides_null =
-                target != nullptr && target->has_default && !each.to->is_required_in_root;
+            const bool is_topmost = stored(each.from)->owner.empty();
+            const bool is_required =
+                is_topmost ? each.to->is_required : each.to->is_required_in_root;
+            const bool hides_null = target != nullptr && target->has_default && !is_required;
+            const bool is_unclear = hides_null || is_reused(all, each);
             const auto is_ambiguous = [&](const table_outline& other) {
-                return is_reused(all, each) || hides_null ||
+                return is_unclear ||
                        (other.find(each.from) != nullptr && other.find(each.to->name) != nullptr);
             };
-            const bool is_inherited =
-                in_.table->root.empty() && draft_.is_shared(each.from) && !is_reused(all, each);
+            const bool is_inherited = in_.table->root.empty() && draft_.is_shared(each.from);
             if (std::ranges::any_of(in_.waiting_partitions, is_ambiguous) ||
-                (is_inherited && hides_null && in_.later.contains(target)))
+                (is_inherited && is_unclear && in_.later.contains(target)))
                 note_loss(each);
         }
     }
