@@ -199,6 +199,15 @@ def a_replayed_swap_in_inheriting_tables_is_a_problem(sync):
 
 
 @full_scenario
+def a_child_that_kept_a_replaced_column_is_a_problem(sync):
+    sync.source("""create table p(id int primary key, a int); insert into p values (2, 2);
+        create table c(primary key (id)) inherits (p); insert into c values (1, 1)""")
+    sync.start(MIRROR).streaming()
+    sync.source("alter table only p drop a; alter table p add a int default 9")
+    sync.problem("public.c lacks the values of column a")
+
+
+@full_scenario
 def a_later_schema_with_another_key_names_the_remedy(sync):
     sync.source("create table t(h int primary key); insert into t values (1)")
     sync.start(MIRROR).streaming()

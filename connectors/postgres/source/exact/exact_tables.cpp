@@ -306,7 +306,12 @@ void exact_events::describe_former_children(const table_layout& before, table_de
     for (auto& [name, state] : tables_) {
         auto& layout = state.layout;
         if (layout.parents.empty() || !layout.links.empty() || layout.schema.empty()) continue;
-        has_relatives |= std::ranges::count(layout.parents, next.id) > 0;
+        if (std::ranges::count(layout.parents, next.id) > 0) {
+            has_relatives = true;
+            // Only another definition shows a sink that the child has kept a dropped column.
+            layout.checksum.clear();
+            changed_.insert(name);
+        }
         if (layout.id != next.id) children[layout.id] = &layout;
     }
     if (!has_relatives || children.empty()) return;
@@ -474,6 +479,12 @@ void exact_events::define_surveyed(const change_place& place) {
     }
     for (const auto* each : joining)
         (void)define_if_current(*each, place);
+    // See describe_former_children().
+    for (const auto* each : tables) {
+        const auto& layout = state_of(each->of).layout;
+        if (layout.checksum.empty() && !layout.parents.empty() && layout.links.empty())
+            (void)define_if_current(*each, place);
+    }
     write_removals(place);
 }
 
