@@ -75,7 +75,7 @@ class id_watch final : public data::schema_registry, public std::enable_shared_f
 
     result<std::int32_t> latest_id(std::string_view subject) override {
         auto id = next_->latest_id(subject);
-        // 0 may be a passing refusal.
+        // The answer 0 may come from a temporary denial, so it is not a change.
         if (!id || *id == 0) return id;
         const std::lock_guard lock(mutex_);
         auto& kept = latest_ids_.try_emplace(std::string(subject), *id).first->second;
@@ -143,7 +143,7 @@ class id_watch final : public data::schema_registry, public std::enable_shared_f
         return kept->schema;
     }
 
-    // Checks a few subjects after `subject`, and leaves the last one there.
+    // Checks the next few subjects, and advances `subject` to the last one checked.
     void check_versions(std::string& subject, std::unique_lock<std::mutex>& lock) {
         for (auto left = std::min(ids_per_check, latest_ids_.size()); left > 0 && !is_closed_;
              --left) {

@@ -40,7 +40,7 @@ delivered_changes delivered_by_debezium(const offset_json& offset) {
     if (!processed.is_set() || !offset["snapshot"].is_null()) return {};
     const auto transaction = static_cast<std::uint32_t>(offset["txId"].integer().value_or(0));
     const auto last = given_lsn(offset["lsn"]);
-    // These two kinds do not advance lsn_proc, and a later row may have the same LSN.
+    // These two kinds may not advance lsn_proc, and a later row may have the same LSN.
     if (offset["messageType"].string() == "BEGIN") return {.transaction = transaction, .last = {}};
     if (offset["messageType"].string() == "MESSAGE")
         return {.transaction = transaction, .last = last};

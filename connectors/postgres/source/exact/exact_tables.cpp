@@ -479,7 +479,7 @@ void exact_events::define_surveyed(const change_place& place) {
     }
     for (const auto* each : joining)
         (void)define_if_current(*each, place);
-    // See describe_former_children().
+    // Repeat the definitions of children whose parent was altered after them in this survey.
     for (const auto* each : tables) {
         const auto& layout = state_of(each->of).layout;
         if (layout.checksum.empty() && !layout.parents.empty() && layout.links.empty())
