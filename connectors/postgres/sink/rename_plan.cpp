@@ -102,8 +102,8 @@ class rename_planner {
             each.may_lose_values |= each.to == column.to->name;
     }
 
-    // A later schema has all relatives attached, also those that are ahead of this rename or behind
-    // it. Only null shows under which name each has its values.
+    // Marks the renames that may lose values. In a newer target, related tables may store their
+    // values under either name, and the sink can only choose the column that is not null.
     void note_uncertain(const std::vector<renaming>& all) {
         for (const auto& each : all) {
             const auto* target = stored(each.to->name);

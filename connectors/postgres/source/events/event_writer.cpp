@@ -471,7 +471,6 @@ class event_writer::state {
         return sdk::struct_value(row.fields.first(schema->field_count), schema);
     }
 
-    // The last record, which has no headers yet.
     // A delete and a key change have several records, between which Debezium may have stopped.
     [[gnu::cold]] std::string_view resume(std::size_t first) {
         const auto begin = records_.begin() + static_cast<std::ptrdiff_t>(first);
@@ -485,6 +484,7 @@ class event_writer::state {
         return {};
     }
 
+    // Adds a header to the last record.
     void mark(std::string_view name) { mark(name, table_->topic()); }
 
     void mark(std::string_view name, std::string_view value) {
