@@ -31,6 +31,10 @@ bool is_definition(const weir_value& key) {
            data::view(key.schema->fields[0].name) == "__weir.definition";
 }
 
+std::size_t size_of(const kafka::record& record) {
+    return (record.key ? record.key->size() : 0) + (record.value ? record.value->size() : 0);
+}
+
 }  // namespace
 
 record_encoder::bytes_result record_encoder::bytes_of(const weir_value& from,
@@ -135,14 +139,13 @@ std::string_view record_encoder::routed_topic(weir_text topic) {
 }
 
 void record_encoder::push(const kafka::record& what, const weir_schema* key_schema) {
-    out_bytes_ += (what.key ? what.key->size() : 0) + (what.value ? what.value->size() : 0);
+    out_bytes_ += size_of(what);
     out_.push_back(what);
     key_schemas_.push_back(key_schema);
 }
 
 void record_encoder::drop_last() {
-    const auto& last = out_.back();
-    out_bytes_ -= (last.key ? last.key->size() : 0) + (last.value ? last.value->size() : 0);
+    out_bytes_ -= size_of(out_.back());
     out_.pop_back();
     key_schemas_.pop_back();
 }

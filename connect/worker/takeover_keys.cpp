@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/log.hpp"
+#include "connect/data/column_types.hpp"
 #include "connect/data/value.hpp"
 #include "connect/worker/core/key_form.hpp"
 #include "connect/worker/key_notations.hpp"
@@ -29,8 +30,17 @@ data::typed_columns columns_of(const weir_schema* key) {
 }
 
 // Tells the new row of a key change from an earlier row or delete event with that key.
-bool has_former_key(std::span<const kafka::header> headers) {
-    return std::ranges::count(headers, "__debezium.oldkey", &kafka::header::key) > 0;
+std::optional<std::string_view> former_key_in(std::span<const kafka::header> headers) {
+    const auto found = std::ranges::find(headers, "__debezium.oldkey", &kafka::header::key);
+    if (found == headers.end() || !found->value) return std::nullopt;
+    return base::as_text(*found->value);
+}
+
+std::expected<std::vector<kafka::topic_info>, run_end> connect_and_list(cut_input& cluster) {
+    if (auto connected = cluster.connect(); !connected) return std::unexpected(connected.error());
+    auto topics = cluster.list_topics();
+    if (!topics) return std::unexpected(may_heal("the cluster does not list its topics"));
+    return std::move(*topics);
 }
 
 // Visits the last records of one partition after another, until `is_done`.
@@ -92,18 +102,22 @@ write_result takeover_keys::compare(cut_input& cluster, const kafka::topic_info&
 
 std::expected<bool, run_end> takeover_keys::has_written(const kafka::record& own) const {
     // Without a key, a tombstone deletes nothing.
-    if (!own.key) return true;
+    if (!own.key && !own.value) return true;
     cut_input cluster(setup_, nullptr);
-    if (auto connected = cluster.connect(); !connected) return std::unexpected(connected.error());
-    const auto topics = cluster.list_topics();
-    if (!topics) return std::unexpected(may_heal("the cluster does not list its topics"));
+    const auto topics = connect_and_list(cluster);
+    if (!topics) return std::unexpected(topics.error());
     const auto topic = std::ranges::find(*topics, own.topic, &kafka::topic_info::name);
     if (topic == topics->end()) return false;
     bool is_written = false;
+    const auto former_key = former_key_in(own.headers);
     const auto visit = [&](const kafka::message& stored) {
-        if (stored.key && std::ranges::equal(*stored.key, *own.key))
+        if (!own.key) {
+            // A step has removed the key, so only the former key identifies the row.
+            is_written |= former_key && former_key_in(stored.headers()) == former_key;
+        } else if (stored.key && std::ranges::equal(*stored.key, *own.key)) {
             is_written = stored.value.has_value() == own.value.has_value() &&
-                         (!has_former_key(own.headers) || has_former_key(stored.headers()));
+                         (!former_key || former_key_in(stored.headers()));
+        }
         return true;
     };
     const auto scanned = scan_ends(setup_, cluster, *topic, visit, [] { return false; });
@@ -121,6 +135,7 @@ write_result takeover_keys::check(const weir_batch& batch, const record_encoder&
         if (each.topic == setup_.component->errors.dead_letter_topic ||
             checked_.contains(each.topic))
             continue;
+        if (each.key && base::as_text(*each.key).starts_with(data::definition_key_prefix)) continue;
         // A truncate has no key, whatever its table has.
         if (!each.key && !has_truncate)
             has_truncate =
@@ -128,9 +143,8 @@ write_result takeover_keys::check(const weir_batch& batch, const record_encoder&
         if (!each.key && *has_truncate) continue;
         if (!cluster) {
             cluster.emplace(setup_, nullptr);
-            if (auto connected = cluster->connect(); !connected) return connected;
-            auto listed = cluster->list_topics();
-            if (!listed) return std::unexpected(may_heal("the cluster does not list its topics"));
+            auto listed = connect_and_list(*cluster);
+            if (!listed) return std::unexpected(listed.error());
             topics = std::move(*listed);
         }
         const auto topic = std::ranges::find(topics, each.topic, &kafka::topic_info::name);

@@ -136,7 +136,7 @@ def other_keys(table="create table t (id int primary key)",
             await_equal(lambda: changes(broker.address, "shop"), [("c", 2), ("c", third)])
 
 
-def stop_within_a_key_change():
+def stop_within_a_key_change(options="", has_keys=True):
     """Connect has written an earlier row 2, and then one, two or three records of the change."""
     records = [(2, '{"op":"r"}', {}), (1, '{"op":"d"}', {}), (1, None, {}),
                (2, '{"op":"c"}', {"__debezium.oldkey": '{"id":1}'})]
@@ -147,7 +147,8 @@ def stop_within_a_key_change():
             database.sql(f"select pg_create_logical_replication_slot('s{count}', 'pgoutput')")
             producer = confluent_kafka.Producer({"bootstrap.servers": broker.address})
             for key, value, headers in records[:count + 1]:
-                producer.produce(f"s{count}.public.t", value, f'{{"id":{key}}}', headers=headers)
+                producer.produce(f"s{count}.public.t", value,
+                                 f'{{"id":{key}}}' if has_keys else None, headers=headers)
                 assert producer.flush(SECONDS) == 0
         transaction = database.value("update t set id = 2 returning txid_current()")
         last = lsn(database.value("""select lsn from pg_logical_slot_peek_binary_changes(
@@ -158,13 +159,26 @@ def stop_within_a_key_change():
         def written(count):
             found = list(read_to_end(broker.address, f"s{count}.public.t", 1, fetch_wait_max_ms=10))
             assert not any("__weir.maybe" in str(each.headers()) for each in found)
-            return [(json.loads(each.key())["id"], each.value() and json.loads(each.value())["op"])
-                    for each in found]
+            return [(each.key() and json.loads(each.key())["id"],
+                     each.value() and json.loads(each.value())["op"])
+                    for each in found if b"__weir.definition" not in (each.key() or b"")]
+
+        def expected(count):
+            if has_keys:
+                return [(2, "r"), (1, "d"), (1, None), (2, "c"), (3, "c")]
+            return [(None, each) for each in "rd"] + [(None, None)] * (count > 1) + [(None, "c")] * 2
         with Worker("".join(capture(database, f"s{count}", last, lsn_proc=last, txId=transaction)
-                            for count in (1, 2, 3)), broker.address):
+                            + options for count in (1, 2, 3)), broker.address):
             for count in (1, 2, 3):
-                await_equal(lambda count=count: written(count),
-                            [(2, "r"), (1, "d"), (1, None), (2, "c"), (3, "c")])
+                await_equal(lambda count=count: written(count), expected(count))
+
+
+def stop_within_an_exact_key_change():
+    stop_within_a_key_change('format = "exact"\n')
+
+
+def stop_within_a_key_change_without_keys():
+    stop_within_a_key_change('smt = [{ type = "io.confluent.connect.transforms.Drop$Key" }]\n', has_keys=False)
 
 
 def transaction_metadata_continues():
@@ -320,4 +334,5 @@ if __name__ == "__main__":
     needs_postgres()
     run_scenarios([start_offsets, other_keys, stop_within_a_key_change],
                   [no_keys, other_notation, truncate_comes_first, transaction_metadata_continues,
+                   stop_within_an_exact_key_change, stop_within_a_key_change_without_keys,
                    a_message_shares_its_lsn_with_the_next_row, debezium_under_load])

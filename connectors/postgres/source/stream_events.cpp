@@ -325,14 +325,15 @@ bool stream_events::was_delivered(const stream_item& item) {
 // The writer completes Debezium's last change, and counts the events for transaction metadata.
 void stream_events::skip_delivered(const row_change& row, const stream_item& item,
                                    const table_state& table) {
-    if (!table.captured || with_.exact != nullptr) return;
+    if (!table.captured) return;
     const bool is_last =
         item.at == reached_.delivered.last && reached_.delivered.count_at_last == 0;
     if (!is_last && !with_.settings->events.transaction_metadata) return;
     using enum earlier_delivery;
-    (void)with_.writer->row(
-        row, item.in,
-        {.at = item.at, .now_us = now_us_, .delivered = is_last ? first_record : all});
+    change_place place = {
+        .at = item.at, .now_us = now_us_, .delivered = is_last ? first_record : all};
+    if (with_.exact == nullptr || with_.exact->admit(row, *item.in, place))
+        (void)with_.writer->row(row, item.in, place);
 }
 
 void stream_events::write(const row_change& row, const stream_item& item, table_state& table) {
