@@ -1,6 +1,5 @@
 #include "connect/migration/takeover.hpp"
 
-#include "base/text/ascii.hpp"
 #include "connect/configs/connector_classes.hpp"
 
 namespace weir::connect::migration {
@@ -93,32 +92,12 @@ void keep_headers(section& source) {
         source.set("header_format", "connect");
 }
 
-// Debezium's tombstone shares its list of headers with the delete event before it.
-void note_tombstone_headers(section& source) {
-    constexpr std::string_view option = "add.headers";
-    for (const auto& [key, headers] : source.given) {
-        if (!key.starts_with("transforms.") || !key.ends_with(option)) continue;
-        const bool has_only_op =
-            headers == "op" || (headers.starts_with("op:") && !headers.contains(','));
-        if (headers.empty() || has_only_op) continue;
-        const auto step = key.substr(0, key.size() - option.size());
-        const auto mode = base::lower(source.value(step + "delete.tombstone.handling.mode"));
-        if (mode.empty() ? base::lower(source.value(step + "drop.tombstones")) == "false"
-                         : mode == "rewrite-with-tombstone")
-            source.comment(
-                note_label, key,
-                "a tombstone gets only the header for op, whereas Debezium also gives it "
-                "those of the delete event");
-    }
-}
-
 void plan_source(section& source, const saved_connector& saved, const flat_config& worker) {
     const bool is_debezium = source.translated.class_name.starts_with("io.debezium.");
     const auto member = is_debezium ? option_text(source, "topic.prefix") : source.value("file");
     const auto partition =
         member.empty() ? json() : json::object({{is_debezium ? "server" : "filename", member}});
     if (is_debezium) keep_records(source);
-    if (is_debezium) note_tombstone_headers(source);
     keep_headers(source);
     auto start = current_offsets(source, saved.offsets, partition);
     if (is_debezium && source.value("plugin.name") != "pgoutput") {

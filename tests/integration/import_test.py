@@ -67,10 +67,6 @@ def usual_configurations():
     masked = {**USUAL["library"], "column.mask.with.4.chars": "public.readers.mail"}
     _, with_mask = run_import(saved("masked.json", {"library": masked}))
     assert with_mask["source"]["library"]["columns.plain_keys"] == "true"
-    kept = {**USUAL["library"], **names.steps(row=(
-        "io.debezium.transforms.ExtractNewRecordState",
-        {"add.headers": "op,db", "delete.tombstone.handling.mode": "rewrite-with-tombstone"}))}
-    assert "a tombstone gets only" in run_import(saved("kept.json", {"library": kept}))[0]
     assert tables["source"]["ledger"]["value.converter.replace.null.with.default"] is False
     escapes = "key.converter.escape.surrogates"
     assert tables["source"]["library"][escapes] is True

@@ -160,6 +160,23 @@ def unwrapped_copies(sync):
     assert "not a change event" not in sync.weir.log()
 
 
+@full_scenario
+def a_tombstone_has_the_headers_of_its_delete(sync):
+    """As in Debezium 3.7, which repeats the header for op."""
+    sync.source("create table t(id int primary key); insert into t values (1)")
+    unwrap = {**UNWRAP, "add.headers": "op,table",
+              "delete.tombstone.handling.mode": "rewrite-with-tombstone"}
+    sync.weir.write(component("source", "shop", {"dsn": sync.source.dsn, **DEBEZIUM,
+                                                 "smt": [unwrap]}))
+    sync.weir.start()
+    sync.records("shop.public.t", 1)
+    sync.source("delete from t")
+    tombstone = sync.records("shop.public.t", 3)[-1]
+    assert tombstone.value() is None
+    assert [each for each in tombstone.headers() if not each[0].startswith("__weir")] == [
+        ("__op", b"d"), ("__table", b"t"), ("__op", b"d")]
+
+
 @scenario
 def routed_cuts(sync):
     """Rows move between the partitions of a shared topic, and the copy keeps their order."""

@@ -105,6 +105,7 @@ class extract_row final : public step {
 
     outcome apply(data::record& change, data::arena& memory) override {
         if (data::is_null(change.value)) return pass_tombstone(change, memory);
+        delete_headers_.clear();
         const auto event = event_in(change.value);
         if (!event) {
             report_no_event(change, no_event_);
@@ -120,10 +121,7 @@ class extract_row final : public step {
         }
         if (is_delete && deletes_ == delete_form::dropped) return false;
         change.key = without_json_schema(change.key);
-        for (const auto& each : headers_) {
-            if (const auto found = value_of(each, *event))
-                add_header(change, each.output, *found, memory);
-        }
+        add_headers(*event, change, memory);
         if (auto routed = route_by(row, change); !routed) return routed;
         if (is_delete && (deletes_ != delete_form::row || data::is_null(row))) {
             change.value = deletes_ == delete_form::typed_null ? event->after : data::make_null();
@@ -136,8 +134,24 @@ class extract_row final : public step {
   private:
     enum class delete_form : std::uint8_t { typed_null, tombstone, row, dropped };
 
-    bool pass_tombstone(data::record& change, data::arena& memory) const {
+    void add_headers(const change_event& event, data::record& change, data::arena& memory) {
+        // In a Debezium source, a tombstone shares the headers of the delete event before it.
+        const bool are_shared = keeps_tombstones_ && event.op == 'd' && change.offset < 0;
+        if (are_shared) delete_memory_.clear();
+        for (const auto& each : headers_) {
+            const auto found = value_of(each, event);
+            if (!found) continue;
+            add_header(change, each.output, *found, memory);
+            if (are_shared)
+                delete_headers_.emplace_back(each.output, data::deep_copy(*found, delete_memory_));
+        }
+    }
+
+    bool pass_tombstone(data::record& change, data::arena& memory) {
         change.key = without_json_schema(change.key);
+        for (const auto& [name, value] : delete_headers_)
+            add_header(change, name, data::deep_copy(value, memory), memory);
+        delete_headers_.clear();
         for (const auto& each : headers_) {
             if (each.field == "op")
                 add_header(change, each.output, data::make_string("d", text_), memory);
@@ -228,6 +242,8 @@ class extract_row final : public step {
     const data::schema* optional_text_;
     std::vector<event_field> fields_;
     std::vector<event_field> headers_;
+    std::vector<std::pair<std::string_view, data::value>> delete_headers_;  // of the last record
+    data::arena delete_memory_;
     std::string route_field_;
     std::string drop_header_;
     bool drops_from_key_;
