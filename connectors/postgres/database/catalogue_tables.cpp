@@ -6,6 +6,7 @@
 
 #include "base/text/lists.hpp"
 #include "connectors/postgres/database/catalogue.hpp"
+#include "connectors/postgres/database/type_sql.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -165,15 +166,16 @@ database_result<void> read_columns(sql_session& on, const string& ids, const tab
 database_result<void> read_labels(sql_session& on, const string& ids, const tables_by_id& into) {
     const auto got = on.query(
         "WITH RECURSIVE down(attrelid, id) AS (SELECT attrelid, atttypid FROM pg_attribute WHERE "
-        "attrelid = ANY ($1::oid[]) AND atttypid >= 16384 UNION SELECT down.attrelid, part FROM "
-        "down JOIN pg_type t ON t.oid = id, unnest(ARRAY[typelem, typbasetype] || ARRAY(SELECT "
-        "atttypid FROM pg_attribute a WHERE a.attrelid = typrelid UNION ALL SELECT rngsubtype FROM "
-        "pg_range r WHERE typtype IN ('r', 'm') AND id::text IN (rngtypid::text, to_jsonb(r) ->> "
-        "'rngmultitypid'))) part WHERE part >= 16384) "
-        "SELECT attrelid, e.xmin, e.oid, NULL AS number FROM down JOIN pg_enum e ON enumtypid = id "
-        "UNION ALL SELECT down.attrelid, a.xmin, id, CASE WHEN attisdropped THEN 0 ELSE attnum END "
-        "FROM down JOIN pg_type t ON t.oid = id "
-        "JOIN pg_attribute a ON a.attrelid = typrelid AND attnum > 0 ORDER BY 1, 3",
+        "attrelid = ANY ($1::oid[]) AND atttypid >= 16384 UNION SELECT down.attrelid, part.id "
+        "FROM down JOIN pg_type n ON n.oid = down.id, " +
+            string(parts_of_type) +
+            " WHERE part.id >= 16384) "
+            "SELECT attrelid, e.xmin, e.oid, NULL AS number FROM down JOIN pg_enum e ON enumtypid "
+            "= id "
+            "UNION ALL SELECT down.attrelid, a.xmin, id, CASE WHEN attisdropped THEN 0 ELSE attnum "
+            "END "
+            "FROM down JOIN pg_type t ON t.oid = id "
+            "JOIN pg_attribute a ON a.attrelid = typrelid AND attnum > 0 ORDER BY 1, 3",
         {ids});
     if (!got) return std::unexpected(got.error());
     for (const auto& row : *got) {

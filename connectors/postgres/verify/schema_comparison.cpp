@@ -5,6 +5,7 @@
 #include <set>
 
 #include "base/text/lists.hpp"
+#include "connectors/postgres/database/type_sql.hpp"
 #include "connectors/postgres/verify/common_form.hpp"
 #include "connectors/postgres/verify/target_survey.hpp"
 
@@ -14,7 +15,7 @@ namespace {
 constexpr std::size_t listed_names_max = 10;
 
 // The properties of each column. A serial column and an identity column are alike. @ stands for
-// attributes_of_type.
+// the properties of nested types.
 constexpr auto columns_query = R"(
 SELECT attname AS name, p.*, EXISTS (SELECT FROM pg_depend own
     JOIN pg_class s ON s.oid = own.refobjid AND s.relkind = 'S'
@@ -36,14 +37,7 @@ LEFT JOIN pg_attrdef d ON adrelid = attrelid AND adnum = attnum, LATERAL (VALUES
     to_jsonb(c) ->> 'colllocale', to_jsonb(c) ->> 'colliculocale', collcollate),
     nullif(collctype, collcollate)), '-_', '')),
     to_jsonb(c) ->> 'collicurules') FROM pg_collation c WHERE oid = attcollation AND oid >= 16384)),
-  ('enum labels', (WITH RECURSIVE nested AS (SELECT t.oid AS id UNION
-      SELECT part FROM nested JOIN pg_type n ON n.oid = id, unnest(ARRAY[n.typelem, n.typbasetype]
-        || ARRAY(SELECT atttypid FROM pg_attribute WHERE attrelid = n.typrelid UNION ALL
-          SELECT rngsubtype FROM pg_range r WHERE n.typtype IN ('r', 'm')
-          AND id::text IN (rngtypid::text, to_jsonb(r) ->> 'rngmultitypid'))) part)
-    SELECT string_agg(enumlabel, ', ' ORDER BY enumtypid::regtype::text COLLATE "C", enumsortorder)
-    FROM pg_enum JOIN nested ON enumtypid = id)),
-  ('attributes', @),
+  @,
   ('primary key', CASE WHEN EXISTS (SELECT FROM pg_constraint WHERE conrelid = a.attrelid
     AND contype = 'p' AND a.attnum = ANY (conkey)) THEN 'yes' ELSE 'no' END),
   ('type', format_type(atttypid, atttypmod) || CASE WHEN attnotnull THEN ' NOT NULL' ELSE '' END)
@@ -150,8 +144,10 @@ class schema_comparison {
     explicit schema_comparison(const compared_servers& servers) : servers_(servers) {}
 
     database_result<void> compare_table(const target_name& table, const target_name& copy) const {
+        const auto nested = "('enum labels', " + labels_of_type() + "), ('attributes', " +
+                            attributes_of_type() + ")";
         const auto columns =
-            read(applied(columns_query, attributes_of_type), {table.quoted()}, {copy.quoted()});
+            read(applied(columns_query, nested), {table.quoted()}, {copy.quoted()});
         if (!columns) return std::unexpected(columns.error());
         if (columns->copy.empty()) return {};  // the comparison of rows has reported it
         report_columns(copy, *columns);

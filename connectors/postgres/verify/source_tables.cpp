@@ -5,6 +5,7 @@
 #include "base/text/glob.hpp"
 #include "base/text/lists.hpp"
 #include "connectors/postgres/database/failure.hpp"
+#include "connectors/postgres/database/type_sql.hpp"
 #include "connectors/postgres/source/events/record_key.hpp"
 #include "connectors/postgres/source/events/record_names.hpp"
 #include "connectors/postgres/source/open_stream.hpp"
@@ -166,7 +167,7 @@ database_result<std::vector<typed_column>> resolve_columns(sql_session& on,
                  "WHERE typtype = 'd' OR typcategory = 'A') "
                  "SELECT attname, format_type(atttypid, atttypmod) AS type, typname, typcategory, "
                  "is_array, " +
-                 std::string(attributes_of_type) +
+                 attributes_of_type() +
                  " AS attributes "
                  "FROM down JOIN own USING (attnum) JOIN pg_type t ON t.oid = id "
                  "WHERE typtype <> 'd' AND typcategory <> 'A' ORDER BY attnum");

@@ -12,21 +12,6 @@
 
 namespace weir::connectors::postgres {
 
-// SQL for the attribute names of the composite types within the pg_type `t`; null if it has none.
-// Values are printed without these names.
-inline constexpr std::string_view attributes_of_type = R"((
-  WITH RECURSIVE nested AS (SELECT t.oid AS id, '{}'::name[] AS path, '{}'::int[] AS place UNION ALL
-    SELECT part.id, path || part.name, place || part.rank
-    FROM nested JOIN pg_type n ON n.oid = nested.id,
-    LATERAL (SELECT unnest(ARRAY[n.typelem, n.typbasetype]), '{}'::name[], '{}'::int[] UNION ALL
-      SELECT rngsubtype, '{}', '{}' FROM pg_range r WHERE n.typtype IN ('r', 'm')
-      AND n.oid::text IN (rngtypid::text, to_jsonb(r) ->> 'rngmultitypid') UNION ALL
-      SELECT atttypid, ARRAY[attname], ARRAY[attnum::int] FROM pg_attribute
-      WHERE attrelid = n.typrelid AND attnum > 0 AND NOT attisdropped) part(id, name, rank)
-    WHERE part.id <> 0)
-  SELECT string_agg(array_to_string(path, '.'), ', ' ORDER BY place)
-  FROM (SELECT DISTINCT path, place FROM nested WHERE path <> '{}') paths))";
-
 struct typed_column {
     std::string name;
     std::string type;  // format_type with its modifier; `text` for a hidden column
