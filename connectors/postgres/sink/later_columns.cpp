@@ -4,6 +4,19 @@
 #include <limits>
 
 namespace weir::connectors::postgres {
+namespace {
+
+later_columns later_columns_of(const target_table& table, const table_outline& first) {
+    std::vector<std::string> names;
+    for (const auto& each : table.columns) {
+        if (!each.is_generated) names.push_back(each.name);
+    }
+    if (names.empty() || std::ranges::equal(names, first.columns, {}, {}, &outline_column::name))
+        return {};
+    return {.number_max = table.columns.back().number};
+}
+
+}  // namespace
 
 bool later_columns::may_keep(const target_column& column, const target_table& table,
                              const table_outline& before) const {
@@ -18,14 +31,17 @@ bool can_be_null(const target_column& column) {
     return column.sequence.empty() && column.declared_type == column.base_type;
 }
 
-later_columns later_columns_of(const target_table& table, const table_outline& first) {
-    std::vector<std::string> names;
+later_columns later_column_finder::find(const target_table& table, const table_outline& first) {
+    auto own = later_columns_of(table, first);
+    if (table.root.empty()) return own;
+    // The definition of a sibling may have added columns since.
+    const auto [names, is_first] = names_.try_emplace(table.root);
+    later_columns out;
     for (const auto& each : table.columns) {
-        if (!each.is_generated) names.push_back(each.name);
+        if (is_first && own.contains(&each)) names->second.insert(each.name);
+        if (names->second.contains(each.name)) out.number_max = each.number;
     }
-    if (names.empty() || std::ranges::equal(names, first.columns, {}, {}, &outline_column::name))
-        return {};
-    return {.number_max = table.columns.back().number};
+    return out;
 }
 
 table_outline with_unused(table_outline outline, const later_columns& later) {

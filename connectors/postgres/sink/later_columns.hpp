@@ -3,6 +3,7 @@
 // so that they keep their defaults, indexes, grants and views. Pure.
 #pragma once
 
+#include <map>
 #include <set>
 
 #include "connectors/postgres/sink/outline.hpp"
@@ -25,8 +26,14 @@ struct later_columns {
 // Whether the column takes nulls once it has no NOT NULL. A domain may forbid them.
 bool can_be_null(const target_column& column);
 
-// For the first definition in a topic.
-later_columns later_columns_of(const target_table& table, const table_outline& first);
+class later_column_finder {
+  public:
+    // For the first definition in a topic.
+    later_columns find(const target_table& table, const table_outline& first);
+
+  private:
+    std::map<std::string, std::set<std::string>> names_;  // by root of partitions
+};
 
 // `outline` with the unused columns, from which a plan drops them.
 table_outline with_unused(table_outline outline, const later_columns& later);

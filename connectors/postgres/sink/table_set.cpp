@@ -548,20 +548,8 @@ void table_set::find_later_columns(table_feed& feed, const table_outline& outlin
         return;
     }
     if (!is_first || !feed.table->writer) return;
-    const auto& table = feed.table->writer->table();
-    feed.later = later_columns_of(table, as_configured(outline, options_, feed.stored.topic));
-    if (table.root.empty()) return;
-    // The definition of a sibling may have added columns since.
-    const auto [first, is_added] = later_names_.try_emplace(table.root);
-    if (is_added) {
-        for (const auto& each : table.columns) {
-            if (feed.later.contains(&each)) first->second.insert(each.name);
-        }
-    }
-    feed.later.number_max = 0;
-    for (const auto& each : table.columns) {
-        if (first->second.contains(each.name)) feed.later.number_max = each.number;
-    }
+    feed.later = later_finder_.find(feed.table->writer->table(),
+                                    as_configured(outline, options_, feed.stored.topic));
 }
 
 table_set::shared_changes table_set::define(table_feed& feed, table_outline outline,

@@ -149,7 +149,7 @@ class table_set {
     std::map<std::string, sink_table> tables_;                         // by quoted name
     std::map<std::string, std::list<table_feed>, std::less<>> feeds_;  // by topic
     std::vector<sink_table*> current_;  // in the order of their first use in this transaction
-    std::map<std::string, std::set<std::string>> later_names_;  // by root of partitions
+    later_column_finder later_finder_;
     write_report report_;
     savepoint_budget savepoints_;
     violation_handler on_violation_;
