@@ -5,6 +5,7 @@ migration is one transaction, and one that the database refuses is skipped.
 |---|---|
 | `{c}`, `{d}` | two different names of columns |
 | `{p}`, `{q}` | two names of partitions, children or siblings of `t`; `{bound}` is that of `{p}` |
+| `{r}`, `{s}` | two of the names `t`, `u` and `v` |
 | `{x}` | `t` or `{p}` |
 | `{id}` | a key within the bound of `{p}`, which a row may have |
 | `{n}` | a number that no migration has used |
@@ -20,6 +21,10 @@ COLUMN_CHANGES = [
     "alter {c} drop not null", 'alter {c} type text collate "C"']
 DETACH = "alter table t detach partition {p}; "
 ATTACH = "alter table t attach partition {p} {bound}; "
+NEW_PARTITION = "create table p{n} partition of {s} {bound}; insert into {s}(id) values ({id})"
+NEW_PARENT = ("create table {s}(id int primary key, {c} text) partition by range (id); "
+              + NEW_PARTITION)
+PARTITIONED_LIKE = "create table {r}(like {s} including all) partition by range (id); "
 CHECKS = [
     "alter table t add constraint k{m} check ({c}::text <> 'bad')",
     "alter table t drop constraint k{m}; update t set {c} = 'bad' where id = {id}",
@@ -124,6 +129,41 @@ FAMILIES = {
             "alter table link add constraint f foreign key (id) references t",
             "alter table link drop constraint f; " + DETACH,
             "update t set id = id + 15 where id = {id}"]),
+    "parents": Family(
+        "create table t(id int primary key, a text, b text) partition by range (id); "
+        "create table t0 partition of t for values from (100) to (200); "
+        "create table t1 partition of t for values from (0) to (10); "
+        "create table t2 partition of t for values from (10) to (20) partition by hash (id); "
+        "create table t2_all partition of t2 for values with (modulus 1, remainder 0); "
+        "insert into t select g, 'a' || g, 'b' || g from unnest('{1,2,11,12}'::int[]) g",
+        ["alter table {r} rename to {s}", "alter table {r} rename to {s}; " + NEW_PARTITION,
+         "alter table {r} rename to {s}; " + NEW_PARENT.replace("{s}", "{r}")] * 2 + [
+            NEW_PARTITION, NEW_PARENT, "alter table {p} rename to {q}",
+            "alter table {r} {change}", "insert into {r}(id) values ({id} + 5)",
+            "update {r} set {c} = '{n}'", "drop table {p}", "drop table {r}",
+            "drop table {r}; alter table {s} rename to {r}",
+            "alter table {r} rename to spare; alter table {s} rename to {r}; "
+            "alter table spare rename to {s}",
+            "alter table {r} detach partition {p}; alter table {s} attach partition {p} {bound}"]),
+    "conversions": Family(
+        "create table t(id int primary key, a text, b text); "
+        "insert into t select g, 'a' || g, 'b' || g from unnest('{1,2,11,12}'::int[]) g",
+        ["alter table {r} rename to {s}; " + PARTITIONED_LIKE +
+         "alter table {r} attach partition {s} default",
+         "alter table {r} rename to {s}; " + PARTITIONED_LIKE +
+         "create table p{n} partition of {r} default; insert into {r} table {s}",
+         "alter table {r} rename to {s}; create table {r}(like {s} including all); "
+         "insert into {r} table {s}",
+         PARTITIONED_LIKE + "create table p{n} partition of {r} default; insert into {r} table {s}",
+         "alter table {r} rename to {s}", "alter table {r} rename to p{n}", "drop table {r}",
+         "drop table {r}; alter table {s} rename to {r}", "alter table {r} {change}",
+         "alter table {r} rename to spare; alter table {s} rename to {r}; "
+         "alter table spare rename to {s}",
+         "create table p{n}(like {r} including all); with moved as (delete from {r} where id / 10 "
+         "= {id} / 10 returning *) insert into p{n} table moved; "
+         "alter table {r} attach partition p{n} {bound}",
+         "create table {r}(id int primary key, {c} text); insert into {r} values ({id})",
+         "insert into {r}(id) values ({id} + 5)", "update {r} set {c} = '{n}'"]),
     "children": Family(
         "create table t(id int primary key, a text, b text); "
         "create table t1(primary key (id)) inherits (t); "
@@ -159,5 +199,7 @@ def draw(family, random, number):
     fields = {"c": first, "d": second, "p": f"t{part}", "q": f"t{sibling}", "n": number,
               "bound": f"for values from ({low}) to ({low + 10})", "id": low + random.randint(0, 4),
               "x": random.choice(["t", "t", f"t{part}"]), "m": small, "other": 3 - small}
+    if "{r}" in "".join(family.migrations):
+        fields["r"], fields["s"] = random.sample("tuv", 2)
     change = random.choice(COLUMN_CHANGES).format(**fields)
     return random.choice(family.migrations).format(change=change, **fields)

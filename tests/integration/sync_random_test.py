@@ -20,7 +20,7 @@ from sync_values import identifier
 
 SEED = int(os.environ.get("WEIR_SEED", "1"))
 KINDS = os.environ.get("WEIR_FAMILIES", ",".join(FAMILIES)).split(",")
-SCHEMAS = 21
+SCHEMAS = 3 * len(FAMILIES)
 MIGRATIONS = 9
 TABLES = """select oid::regclass::text from pg_class
     where relkind in ('r', 'p') and relnamespace = to_regnamespace('{0}')"""
@@ -93,7 +93,9 @@ class Copy:
         return [each for each in listed if re.search(rf"\b{self.name}\b", each)]
 
     def report(self, verdict):
-        return "\n    ".join([f"{self.name} ({self.kind}, seed {SEED}): {verdict}", *self.history])
+        changes = re.findall(rf"sink\.{self.name}-0: changed the target: (.*)", self.sync.weir.log())
+        return "\n    ".join([f"{self.name} ({self.kind}, seed {SEED}): {verdict}", *self.history,
+                              *("target: " + each for each in changes)])
 
 
 def begin(sync):

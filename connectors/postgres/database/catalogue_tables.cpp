@@ -344,6 +344,16 @@ database_result<void> read_details(sql_session& on, std::vector<table_facts>& ta
          {read_sizes, read_columns, read_keys, read_labels, read_file_writers, read_ancestors}) {
         if (auto done = read(on, ids, by_id); !done) return done;
     }
+    // A table that was dropped between these queries would seem to have lost its key or parents.
+    const auto gone = on.query(
+        "SELECT id FROM unnest($1::oid[]) id WHERE NOT EXISTS (SELECT FROM pg_class WHERE oid = "
+        "id)",
+        {ids});
+    if (!gone) return std::unexpected(gone.error());
+    for (const auto& row : *gone) {
+        std::erase_if(tables,
+                      [id = row.number<oid>("id")](const auto& each) { return each.of.id == id; });
+    }
     return {};
 }
 
@@ -392,6 +402,7 @@ database_result<std::optional<table_facts>> read_table(sql_session& on, oid id) 
     if (got->empty()) return std::nullopt;
     std::vector<table_facts> out = {std::move(listed_from(got->front()).facts)};
     if (auto read = read_details(on, out); !read) return std::unexpected(read.error());
+    if (out.empty()) return std::nullopt;
     return std::move(out[0]);
 }
 

@@ -66,6 +66,10 @@ std::optional<std::vector<table_part>> parts_in(const base::json::value& array) 
     return out;
 }
 
+const char* parents_member(const base::json::value& definition) {
+    return definition["parents"].is_array() ? "parents" : "last_parents";
+}
+
 }  // namespace
 
 const outline_column* table_outline::find(std::string_view name) const {
@@ -120,6 +124,8 @@ std::expected<table_outline, std::string> read_outline(const base::json::value& 
     out.is_first_partition = definition["first_partition"].is_true();
     out.is_ordered = definition.find("parents") != nullptr;
     out.parents = parents_in(definition["parents"]);
+    out.last_parents =
+        parents_in(definition["last_parents"]).value_or(std::vector<outline_parent>());
     out.parts = parts_in(definition["parts"]);
     for (const auto& each : definition["omitted"].items())
         out.omitted.push_back(each.integer().value_or(0));
@@ -178,6 +184,33 @@ std::string with_fewer_parents(const std::string& definition, std::size_t count)
         parents.push_back(each);
     out.set("parents", std::move(parents));
     if (count == 0) out.set("partition_of", value());
+    return out.dump();
+}
+
+std::string with_renamed_parent(const std::string& definition, std::size_t level,
+                                const target_name& name) {
+    using base::json::value;
+    auto out = value::parse(definition).value_or(value::object());
+    const auto renamed = [&](value parent) {
+        parent.set("schema", name.schema);
+        parent.set("table", name.table);
+        return parent;
+    };
+    const auto* member = parents_member(out);
+    auto parents = value::array();
+    for (const auto& each : out[member].items())
+        parents.push_back(parents.items().size() == level ? renamed(each) : each);
+    out.set(member, std::move(parents));
+    if (level == 0 && out["partition_of"].is_object())
+        out.set("partition_of", renamed(out["partition_of"]));
+    return out.dump();
+}
+
+std::string with_last_parents(const std::string& definition, const std::string& earlier) {
+    using base::json::value;
+    auto out = value::parse(definition).value_or(value::object());
+    const auto before = value::parse(earlier).value_or(value::object());
+    out.set("last_parents", before[parents_member(before)]);
     return out.dump();
 }
 

@@ -5,6 +5,7 @@
 #include <expected>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -78,6 +79,7 @@ struct table_outline {
     // "Barriers").
     bool is_ordered = false;
     std::optional<std::vector<outline_parent>> parents = {};  // from the direct one up, if known
+    std::vector<outline_parent> last_parents = {};  // otherwise those of an earlier definition
     std::optional<std::vector<table_part>> parts = {};
     std::vector<std::int64_t> omitted = {};  // attnums of columns that the source leaves out
     // The OIDs of former siblings, each with the number of parents that it has kept.
@@ -87,6 +89,9 @@ struct table_outline {
     bool is_first_partition = false;  // so no definition has shown the root's changes
     bool replaces_rows = false;       // a key column is new, so a truncate and a back-fill follow
 
+    std::span<const outline_parent> known_parents() const {
+        return parents ? *parents : last_parents;
+    }
     const outline_column* find(std::string_view name) const;
     bool has_primary_key() const {
         return primary_key ? !primary_key->empty() : !key.empty() && !has_nullable_key;
@@ -102,6 +107,9 @@ using column_renames = std::map<std::string, std::string>;
 std::string with_renamed_columns(const std::string& definition, const column_renames& names);
 // With only the nearest `count` parents.
 std::string with_fewer_parents(const std::string& definition, std::size_t count);
+std::string with_last_parents(const std::string& definition, const std::string& earlier);
+std::string with_renamed_parent(const std::string& definition, std::size_t level,
+                                const target_name& name);
 
 std::string coarse_type(const connect::data::column_type& type, bool is_exact);
 

@@ -34,6 +34,15 @@ bool was_partition_of_other(const table_outline& table, const target_name& name,
     });
 }
 
+// The definition of a table that is gone has no parents, but the target still has it below them.
+void keep_last_parents(const table_feed& feed, table_outline& outline, std::string& definition) {
+    if (outline.parents || !feed.outline || feed.outline->id != outline.id) return;
+    const auto parents = feed.outline->known_parents();
+    if (parents.empty() || feed.stored.definition.empty()) return;
+    outline.last_parents.assign(parents.begin(), parents.end());
+    definition = with_last_parents(definition, feed.stored.definition);
+}
+
 std::unexpected<database_error> replaced_parent(const table_feed& feed) {
     return obstacle("the source has replaced the partitioned table " + feed.stored.source.text() +
                     " by an ordinary one; rename or drop " + feed.table->name.text());
@@ -59,6 +68,7 @@ schema_follower::schema_follower(target_database& database, table_set& tables,
       options_(options),
       host_(host),
       tree_(database, options, host),
+      parents_(database, tables, options, host),
       constraints_(database, tables, options, host),
       builder_(database, tables, constraints_, options, host) {
     tables_.on_violation([this](auto& table, const auto& error) { return make_way(table, error); });
@@ -100,6 +110,7 @@ database_result<void> schema_follower::define(table_feed& feed, const weir_recor
     if (is_changed) {
         auto done = tables_.flush_all();
         if (done) done = drop_namesake(feed, *outline);
+        if (done) done = as_obstacle(parents_.follow({feed, *outline, origin}));
         if (done) done = follow_rename(feed, *outline, origin);
         if (done && is_followed(feed)) done = leave_former(feed, {*feed.outline, *outline});
         if (done) done = detach_siblings(*outline, origin);
@@ -107,6 +118,7 @@ database_result<void> schema_follower::define(table_feed& feed, const weir_recor
         if (done && feed.table->writer) done = tables_.reload(*feed.table);
         if (done && is_followed(feed)) done = drop_expressions(feed, *outline);
         if (!done) return done;
+        keep_last_parents(feed, *outline, text);
         tables_.hidden().note_definition(tables_, feed, *outline);
     }
     check_lost_columns(feed, *outline);
@@ -262,18 +274,10 @@ database_result<void> schema_follower::follow_relatives(
         }
         tables_.notes().note_change(*other->noted);
         note_numbers(*other);
-        auto done = redefine(*other, with_renamed_columns(other->stored.definition, names));
+        auto done = tables_.redefine(*other, with_renamed_columns(other->stored.definition, names));
         if (!done) return done;
     }
     return {};
-}
-
-database_result<void> schema_follower::redefine(table_feed& feed, std::string definition) {
-    feed.stored.definition = std::move(definition);
-    auto outline = read_outline(*base::json::value::parse(feed.stored.definition));
-    if (!outline) return obstacle(outline.error());
-    feed.outline = std::move(*outline);
-    return database_.store_table(feed.stored, "tables");
 }
 
 // Shared columns are altered in the topmost table, which must not reach the tables that have left
@@ -298,7 +302,7 @@ database_result<void> schema_follower::keep_parents(table_feed& feed, std::size_
     auto done = tables_.find_note(feed);
     if (!done || !is_followed(feed)) return done;
     const auto before = *feed.outline;
-    done = redefine(feed, with_fewer_parents(feed.stored.definition, count));
+    done = tables_.redefine(feed, with_fewer_parents(feed.stored.definition, count));
     if (done) done = leave_former(feed, {before, *feed.outline});
     if (done) done = builder_.parents().release(before);
     return done ? tables_.reload(*feed.table) : done;
@@ -469,7 +473,9 @@ refusal schema_follower::remove(table_feed& feed) {
         auto text = "the source has " + note.removed + " table " + feed.stored.source.text() +
                     ", but " + name.text() +
                     " stays in the target with its rows; run: DROP TABLE " + name.quoted() + ";";
-        if (options_.mirrors()) return text;
+        // The target's views have followed a displaced parent.
+        if (options_.mirrors() || (!has_successor && has_displaced_parent(*feed.outline)))
+            return text;
         tables_.warn_once(text +
                           " with schema.evolution = \"mirror\", the sink follows such changes");
         return has_successor && options_.alters_tables() ? tree_.detach(name) : "";
@@ -503,6 +509,9 @@ database_result<void> schema_follower::settle_tables(const std::vector<table_fee
         }
         if (auto done = removes ? drop_parents() : database_result<void>(); !done) return done;
     }
+    const auto refused = parents_.drop_displaced();
+    if (!refused) return std::unexpected(refused.error());
+    if (obstacle_.empty()) obstacle_ = *refused;
     return {};
 }
 

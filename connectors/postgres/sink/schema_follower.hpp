@@ -3,6 +3,7 @@
 // Blocks; belongs to the task's thread.
 #pragma once
 
+#include "connectors/postgres/sink/parent_names.hpp"
 #include "connectors/postgres/sink/part_builder.hpp"
 
 namespace weir::connectors::postgres {
@@ -26,8 +27,6 @@ class schema_follower {
                                         const std::string& origin);
     database_result<void> follow_relatives(const table_feed& feed,
                                            const std::vector<shared_column_change>& changes);
-    // Replaces the stored definition of a table that the definition of a relative has changed.
-    database_result<void> redefine(table_feed& feed, std::string definition);
     database_result<void> detach_siblings(const table_outline& outline, const std::string& origin);
     database_result<void> leave_former(table_feed& feed, const outline_change& change);
     // Detaches the table from all but its nearest `count` parents.
@@ -56,6 +55,7 @@ class schema_follower {
     const sink_options& options_;
     sdk::host host_;
     table_tree tree_;
+    parent_names parents_;
     constraint_keeper constraints_;
     part_builder builder_;
     std::vector<target_name> dropped_parents_;

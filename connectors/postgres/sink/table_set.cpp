@@ -442,6 +442,14 @@ database_result<void> table_set::remember(table_feed& feed, table_outline outlin
     return database_.store_table(feed.stored, "tables");
 }
 
+database_result<void> table_set::redefine(table_feed& feed, std::string definition) {
+    feed.stored.definition = std::move(definition);
+    auto outline = read_outline(*base::json::value::parse(feed.stored.definition));
+    if (!outline) return obstacle(outline.error());
+    feed.outline = std::move(*outline);
+    return database_.store_table(feed.stored, "tables");
+}
+
 // The older rows are known to lack a field only if this task has read an earlier version of the
 // record without it. A record that has other fields may be of another type.
 void table_set::forget_unsure_defaults(table_feed& feed, table_outline& outline) {

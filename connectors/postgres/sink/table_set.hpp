@@ -99,6 +99,8 @@ class table_set {
     using shared_changes = database_result<std::vector<shared_column_change>>;
     shared_changes define(table_feed& feed, table_outline outline, std::string definition,
                           const weir_record& record);
+    // Replaces the stored definition of a table that the definition of a relative has changed.
+    database_result<void> redefine(table_feed& feed, std::string definition);
     // Before the commit; see later_columns.
     database_result<void> drop_unused_columns(table_feed& feed);
     // Before a row of a load that has no condition.

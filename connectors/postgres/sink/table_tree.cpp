@@ -208,22 +208,6 @@ refusal table_tree::drop(const target_table& table) {
                       host_);
 }
 
-// Renames only partitioned parents. An inheritance parent is renamed by its own definition event.
-refusal table_tree::rename_parents(const outline_change& change) {
-    for (const auto& before : *change.before.parents) {
-        const auto now = std::ranges::find(*change.now.parents, before.id, &outline_parent::id);
-        if (now == change.now.parents->end() || now->partitioning.empty()) continue;
-        const std::array names = {before.target(options_), now->target(options_)};
-        if (names[0] == names[1]) continue;
-        const auto former = read_target_table(database_.session(), names[0]);
-        const auto taken = former ? read_target_table(database_.session(), names[1]) : former;
-        if (!taken) return std::unexpected(taken.error());
-        if (!*former || !(*former)->is_partitioned || *taken) continue;
-        if (auto refused = rename_table(database_, names, host_); refused != "") return refused;
-    }
-    return "";
-}
-
 refusal table_tree::leave_former(const target_name& table, const outline_change& change) {
     if (!change.now.parents || !options_.alters_tables() || !options_.names_parents()) return "";
     // The former table of this name was gone when its last definition was written.
@@ -231,7 +215,6 @@ refusal table_tree::leave_former(const target_name& table, const outline_change&
         return change.before.is_ordered && change.before.id != change.now.id ? leave_all(table)
                                                                              : "";
     if (change.before.parents == change.now.parents) return "";
-    if (auto refused = rename_parents(change); refused != "") return refused;
     // The links of a parent are compared only while the table is still below it.
     const auto& parents = *change.now.parents;
     auto child = table;

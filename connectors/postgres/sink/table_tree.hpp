@@ -25,7 +25,7 @@ class table_tree {
     table_tree(target_database& database, const sink_options& options, sdk::host host)
         : database_(database), options_(options), host_(host) {}
 
-    // Renames the parents that have other names, and detaches what has other parents or bounds.
+    // Detaches what has other parents or bounds.
     refusal leave_former(const target_name& table, const outline_change& change);
 
     struct placement {
@@ -58,7 +58,6 @@ class table_tree {
     };
     database_result<std::vector<link>> links_of(const target_name& table);
     refusal leave_all(const target_name& table);
-    refusal rename_parents(const outline_change& change);
     refusal drop_replaced(const outline_parent& parent);
     refusal create_parent(const target_table& child, const outline_parent& parent,
                           const table_outline& outline);

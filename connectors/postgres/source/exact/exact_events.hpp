@@ -107,6 +107,7 @@ class exact_events {
     bool owe_siblings(const partition_family& family);
     void describe_family(const relation& table, table_definition& next, const change_place& place);
     void describe_former_children(const table_layout& before, table_definition& next);
+    void note_parent_names(const table_definition& next);
     void note_redefined(const relation& table, const std::vector<std::string>& columns);
     void adopt(const relation& table, table_definition next, const change_place& place);
     void write_definition(const relation& table, const change_place& place, bool repeats);
@@ -129,7 +130,8 @@ class exact_events {
     std::map<std::string, table_state> tables_;            // by "schema.table"
     std::unordered_map<std::uint64_t, binding> bindings_;  // by relation::version
     std::map<std::string, std::string> type_names_;        // by OID and modifier
-    std::map<oid, std::string> names_;  // under which each table was last defined
+    std::map<oid, std::string> names_;         // under which each table was last defined
+    std::map<oid, std::string> parent_names_;  // likewise, for partitioned tables
     parts_by_table parts_;
     std::optional<table_facts> live_;  // of the last Relation message
     bool has_added_label_ = false;

@@ -323,6 +323,21 @@ void exact_events::describe_former_children(const table_layout& before, table_de
     }
 }
 
+// A sink follows a parent's rename at any partition, so the others must show if it is undone.
+void exact_events::note_parent_names(const table_definition& next) {
+    if (partition_root(next) == nullptr) return;
+    for (const auto& parent : *next.parents) {
+        const auto name = parent.schema + "." + parent.table;
+        const auto former = std::exchange(parent_names_[parent.id], name);
+        if (former.empty() || former == name) continue;
+        for (auto& [table, state] : tables_) {
+            if (std::ranges::count(state.layout.parents, parent.id) == 0) continue;
+            state.layout.checksum.clear();
+            changed_.insert(table);
+        }
+    }
+}
+
 // The host knows only the readers of this pipeline, so the others get a header.
 void exact_events::note_redefined(const relation& table, const std::vector<std::string>& columns) {
     const auto& options = with_.settings.events;
@@ -341,6 +356,7 @@ void exact_events::adopt(const relation& table, table_definition next, const cha
                          replaces_key_column(state.layout, next);
     describe_family(table, next, place);
     describe_former_children(state.layout, next);
+    note_parent_names(next);
     if (changes_layout(state.layout, next)) {
         ++state.epoch;
         if (&state == passing_) pass_.abandon();
