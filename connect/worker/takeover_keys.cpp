@@ -23,6 +23,10 @@ bool is_truncate(const weir_record& record) {
     return op != nullptr && op->kind == WEIR_STRING && data::text(*op) == "t";
 }
 
+bool is_definition(std::optional<base::bytes_view> key) {
+    return key && base::as_text(*key).starts_with(data::definition_key_prefix);
+}
+
 data::typed_columns columns_of(const weir_schema* key) {
     if (key == nullptr) return {};
     if (key->type == WEIR_STRUCT) return data::types_of(*key).columns;
@@ -71,7 +75,7 @@ write_result takeover_keys::compare(cut_input& cluster, const kafka::topic_info&
     bool has_same_form = false;
     bool has_own_record = false;
     const auto visit = [&](const kafka::message& stored) {
-        if (!stored.key && own.key) return true;
+        if ((!stored.key && own.key) || is_definition(stored.key)) return true;
         has_own_record = stored.timestamp_ms >= takeover_ms_;
         if (stored.key && own.key) {
             difference = core::key_difference(base::as_text(*stored.key), own_key, writes_avro);
@@ -112,7 +116,9 @@ std::expected<bool, run_end> takeover_keys::has_written(const kafka::record& own
     const auto former_key = former_key_in(own.headers);
     const auto visit = [&](const kafka::message& stored) {
         if (!own.key) {
-            // A step has removed the key, so only the former key identifies the row.
+            // A step has removed the key, so the row must follow the last key change's delete.
+            if (std::ranges::count(stored.headers(), "__debezium.newkey", &kafka::header::key) > 0)
+                is_written = false;
             is_written |= former_key && former_key_in(stored.headers()) == former_key;
         } else if (stored.key && std::ranges::equal(*stored.key, *own.key)) {
             is_written = stored.value.has_value() == own.value.has_value() &&
@@ -135,7 +141,7 @@ write_result takeover_keys::check(const weir_batch& batch, const record_encoder&
         if (each.topic == setup_.component->errors.dead_letter_topic ||
             checked_.contains(each.topic))
             continue;
-        if (each.key && base::as_text(*each.key).starts_with(data::definition_key_prefix)) continue;
+        if (is_definition(each.key)) continue;
         // A truncate has no key, whatever its table has.
         if (!each.key && !has_truncate)
             has_truncate =

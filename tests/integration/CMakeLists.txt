@@ -46,7 +46,7 @@ weir_integration_tests(postgres
 weir_integration_tests("postgres;full_only" postgres_edits mask_edits)
 weir_integration_tests(sync sync_history sync_schema sync_changes sync_rows sync_recovery
   sync_ownership_source sync_ownership_sink sync_verbs sync_source sync_dump sync_structure
-  sync_keys sync_parts sync_relatives sync_verdicts sync_cutover smt_debezium)
+  sync_keys sync_parents sync_parts sync_relatives sync_verdicts sync_cutover smt_debezium)
 weir_integration_tests("sync;full_only"
   sync_versions sync_lost_rows sync_unwrapped sync_hidden sync_random cutovers)
 weir_integration_tests("sync;cluster;full_only" sync_cluster)

@@ -224,6 +224,20 @@ def other_notation():
     other_keys("create table t (id numeric(10, 2) primary key)", '{"id":"2.00"}', "ASw=")
 
 
+def other_keys_behind_a_definition():
+    """The source has written a definition into the topic before its first row."""
+    with Postgres() as database, Node() as broker:
+        database.sql("create table t (id int primary key); create publication p for table t")
+        at = lsn(database.value("select lsn from pg_create_logical_replication_slot('shop', "
+                                "'pgoutput')"))
+        produce(broker.address, {"shop.public.t": [('{"other":2}', '{"op":"c"}')]})
+        with Worker(capture(database, "shop", at) + 'format = "exact"\n', broker.address) as worker:
+            wait_for(lambda: len(values(broker.address, "shop.public.t")) > 1, SECONDS,
+                     "the definition")
+            database.sql("insert into t values (3)")
+            worker.rest.await_trace("shop", "differ from those that Connect wrote")
+
+
 def no_keys():
     """Debezium takes a partial unique index for the key."""
     other_keys("create table t (id int); create unique index on t (id) where id > 0")
@@ -335,4 +349,5 @@ if __name__ == "__main__":
     run_scenarios([start_offsets, other_keys, stop_within_a_key_change],
                   [no_keys, other_notation, truncate_comes_first, transaction_metadata_continues,
                    stop_within_an_exact_key_change, stop_within_a_key_change_without_keys,
+                   other_keys_behind_a_definition,
                    a_message_shares_its_lsn_with_the_next_row, debezium_under_load])

@@ -148,8 +148,8 @@ FAMILIES = {
     "conversions": Family(
         "create table t(id int primary key, a text, b text); "
         "insert into t select g, 'a' || g, 'b' || g from unnest('{1,2,11,12}'::int[]) g",
-        ["alter table {r} rename to {s}; " + PARTITIONED_LIKE +
-         "alter table {r} attach partition {s} default",
+        ["alter table {r} rename to p{n}; " + PARTITIONED_LIKE.replace("{s}", "p{n}") +
+         "alter table {r} attach partition p{n} default",
          "alter table {r} rename to {s}; " + PARTITIONED_LIKE +
          "create table p{n} partition of {r} default; insert into {r} table {s}",
          "alter table {r} rename to {s}; create table {r}(like {s} including all); "

@@ -95,7 +95,7 @@ class Copy:
     def report(self, verdict):
         changes = re.findall(rf"sink\.{self.name}-0: changed the target: (.*)", self.sync.weir.log())
         return "\n    ".join([f"{self.name} ({self.kind}, seed {SEED}): {verdict}", *self.history,
-                              *("target: " + each for each in changes)])
+                              *("target: " + each for each in changes[-40:])])
 
 
 def begin(sync):

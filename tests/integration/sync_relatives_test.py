@@ -18,37 +18,6 @@ def a_detached_partition_keeps_its_columns(sync):
     assert not sync.weir.trace("copy")
 
 
-def renames_parents_at_a_new_partition(sync, mode):
-    sync.both(EVENTS + f"""
-        create table events_3 partition of events {THIRD[:-1]} partition by list (id);
-        create table events_4 partition of events_3 for values in (1);
-        create view total as select count(*) from events;
-        create view part as select count(*) from events_3""")
-    sync.start({**MIRROR, "schema.evolution": mode}).streaming()
-    for each in ("""alter table events rename to log; alter table events_3 rename to log_3;
-            create table log_5 partition of log_3 for values in (2);
-            insert into log values (2, 20)""", "alter table log rename to events",
-                 """alter table events rename to former;
-            create table events(id int, day int, n int, primary key (id, day))
-                partition by range (day);
-            create table late partition of events for values from (50) to (60);
-            insert into events values (3, 50); insert into former values (4, 1)"""):
-        follow(sync, each)
-        sync.expect_same("table total union all table part")
-    sync.expect_same("select attname from pg_attribute where attrelid = 'former'::regclass")
-    sync.verb("verify", 0)
-
-
-@full_scenario
-def a_mirror_renames_parents_at_a_new_partition(sync):
-    renames_parents_at_a_new_partition(sync, "mirror")
-
-
-@full_scenario
-def basic_renames_parents_at_a_new_partition(sync):
-    renames_parents_at_a_new_partition(sync, "basic")
-
-
 @full_scenario
 def a_dropped_parent_takes_its_childless_partitions_along(sync):
     sync.source(EVENTS + ROWS + f"""

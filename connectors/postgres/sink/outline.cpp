@@ -33,13 +33,16 @@ std::optional<std::vector<outline_parent>> parents_in(const base::json::value& a
     if (!array.is_array()) return std::nullopt;
     std::vector<outline_parent> out;
     for (const auto& each : array.items()) {
-        const auto& parent = out.emplace_back(outline_parent{
+        auto& parent = out.emplace_back(outline_parent{
             .id = each["oid"].integer().value_or(0),
             .name = {std::string(each["schema"].string()), std::string(each["table"].string())},
             .partitioning = std::string(each["partition_by"].string()),
             .bound = std::string(each["bound"].string()),
             .key = strings_in(each["key"]),
             .primary_key_name = std::string(each["primary_key_name"].string())});
+        if (const auto& wanted = each["wanted_name"]; wanted.is_object())
+            parent.wanted_name = {std::string(wanted["schema"].string()),
+                                  std::string(wanted["table"].string())};
         if (!is_sql_clause(parent.partitioning) || !is_partition_bound(parent.bound))
             return std::nullopt;
     }
@@ -188,13 +191,18 @@ std::string with_fewer_parents(const std::string& definition, std::size_t count)
 }
 
 std::string with_renamed_parent(const std::string& definition, std::size_t level,
-                                const target_name& name) {
+                                const outline_parent& parent) {
     using base::json::value;
     auto out = value::parse(definition).value_or(value::object());
-    const auto renamed = [&](value parent) {
-        parent.set("schema", name.schema);
-        parent.set("table", name.table);
-        return parent;
+    const auto named = [](value object, const target_name& name) {
+        object.set("schema", name.schema);
+        object.set("table", name.table);
+        return object;
+    };
+    const auto renamed = [&](value object) {
+        object.set("wanted_name",
+                   parent.wanted_name ? named(value::object(), *parent.wanted_name) : value());
+        return named(std::move(object), parent.name);
     };
     const auto* member = parents_member(out);
     auto parents = value::array();
@@ -202,7 +210,7 @@ std::string with_renamed_parent(const std::string& definition, std::size_t level
         parents.push_back(parents.items().size() == level ? renamed(each) : each);
     out.set(member, std::move(parents));
     if (level == 0 && out["partition_of"].is_object())
-        out.set("partition_of", renamed(out["partition_of"]));
+        out.set("partition_of", named(out["partition_of"], parent.name));
     return out.dump();
 }
 

@@ -55,6 +55,7 @@ struct outline_parent {
     std::string bound = {};         // of the table directly below
     std::vector<std::string> key = {};
     std::string primary_key_name = {};
+    std::optional<target_name> wanted_name = {};  // while it is displaced, and has another `name`
 
     bool operator==(const outline_parent&) const = default;
     target_name target(const sink_options& options) const {
@@ -109,7 +110,7 @@ std::string with_renamed_columns(const std::string& definition, const column_ren
 std::string with_fewer_parents(const std::string& definition, std::size_t count);
 std::string with_last_parents(const std::string& definition, const std::string& earlier);
 std::string with_renamed_parent(const std::string& definition, std::size_t level,
-                                const target_name& name);
+                                const outline_parent& parent);
 
 std::string coarse_type(const connect::data::column_type& type, bool is_exact);
 

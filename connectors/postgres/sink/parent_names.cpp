@@ -7,7 +7,8 @@ namespace {
 
 constexpr std::string_view displaced_prefix = "weir_displaced_";
 
-outline_parent displaced(outline_parent parent) {
+outline_parent displaced(outline_parent parent, const target_name& wanted) {
+    parent.wanted_name = wanted;
     parent.name.table = std::string(displaced_prefix) + std::to_string(parent.id);
     return parent;
 }
@@ -20,11 +21,15 @@ bool has_same_columns(const table_outline& one, const table_outline& other) {
            });
 }
 
+bool is_removed(const table_feed& feed) {
+    return !feed.noted->note.removed.empty();
+}
+
 }  // namespace
 
 bool has_displaced_parent(const table_outline& outline) {
     return std::ranges::any_of(outline.known_parents(), [](const outline_parent& each) {
-        return each.name == displaced(each).name;
+        return each.wanted_name.has_value();
     });
 }
 
@@ -43,7 +48,10 @@ database_result<parent_names::partitions> parent_names::find(const definition& n
         if (note.has_several_writers || tables_.is_shared(*each)) continue;
         // A reset of the source changes the origin, but not the OIDs.
         const bool is_same_table = each == &now.feed && each->outline->id == now.outline.id;
-        if (is_same_table || (!server.empty() && note.origin.starts_with(server)))
+        // Without an order, the definitions of other tables may be the newer ones.
+        const bool is_relative =
+            now.outline.is_ordered && !server.empty() && note.origin.starts_with(server);
+        if (is_same_table || is_relative)
             out.push_back({each, static_cast<std::size_t>(found - parents.begin())});
     }
     return out;
@@ -53,6 +61,24 @@ database_result<bool> parent_names::is_attached(const partition& table) {
     const auto above = tree_.ancestors_of(table.feed->table->name, table.level + 1);
     if (!above) return std::unexpected(above.error());
     return above->size() > table.level && above->back() == table.parent().target(options_);
+}
+
+// After a reset or a restore, the table may be the copy of a later parent than the records name.
+database_result<bool> parent_names::has_later_partitions(const definition& now,
+                                                         const target_name& table) {
+    if (!now.feed.is_replaying) return false;
+    const auto family = tree_.family_of(table.quoted());
+    if (!family) return std::unexpected(family.error());
+    std::set<std::string> known;
+    for (const auto* each : tables_.all_feeds()) {
+        // A reset keeps the definitions, but not their origins.
+        if (!each->outline || each->noted == nullptr || each->noted->note.origin.empty()) continue;
+        known.insert(each->table->name.quoted());
+        for (const auto& parent : each->outline->known_parents())
+            known.insert(parent.target(options_).quoted());
+    }
+    return std::ranges::any_of(*family,
+                               [&](const auto& each) { return !known.contains(each.quoted()); });
 }
 
 // Nothing if the target does not have the parent under another name.
@@ -67,87 +93,135 @@ database_result<std::optional<outline_parent>> parent_names::present_name(
         if (!is_below) return std::unexpected(is_below.error());
         if (*is_below) return each.parent();
     }
-    // Its partitions may have lost their names too.
-    const auto found = database_.session().query_prepared(
-        "SELECT FROM pg_class WHERE relname = $1 AND relkind = 'p' AND relnamespace = "
-        "(SELECT oid FROM pg_namespace WHERE nspname = $2)",
-        {displaced(parent).target(options_).table, parent.target(options_).schema});
-    if (!found) return std::unexpected(found.error());
-    return found->empty() ? std::nullopt : std::optional(displaced(parent));
+    // Other tables may have taken the names of all its partitions too.
+    auto aside = displaced(parent, parent.name);
+    const auto version = read_table_version(database_.session(), aside.target(options_));
+    if (!version) return std::unexpected(version.error());
+    return version->empty() ? std::nullopt : std::optional(std::move(aside));
 }
 
 refusal parent_names::detach(const partition& table) {
     table.feed->is_placed = false;
-    table.feed->table->is_outdated = true;
     const auto is_below = is_attached(table);
     if (!is_below) return std::unexpected(is_below.error());
     if (!*is_below) return "";
+    if (auto done = tables_.refresh(*table.feed->table); !done)
+        return std::unexpected(done.error());
     const auto parents = table.feed->outline->known_parents();
-    return tree_.detach(table.level == 0 ? table.feed->table->name
-                                         : parents[table.level - 1].target(options_));
+    const auto child =
+        table.level == 0 ? table.feed->table->name : parents[table.level - 1].target(options_);
+    table.feed->table->is_outdated = true;
+    return constraints_.without_keys_to(*table.feed, [&] { return tree_.detach(child); });
 }
 
-refusal parent_names::rename(const definition& now, const outline_parent& former,
-                             const target_name& name) {
-    auto renamed = former;
-    renamed.name = name;
-    const auto taken = read_target_table(database_.session(), renamed.target(options_));
-    if (!taken) return std::unexpected(taken.error());
-    if (*taken) return "";
-    auto tables = find(now, [&](const outline_parent& each) { return each.name == former.name; });
+refusal parent_names::rename(const definition& now, const name_change& change) {
+    auto tables =
+        find(now, [&](const outline_parent& each) { return each.name == change.from.name; });
     if (!tables) return std::unexpected(tables.error());
+    const auto stays = [&](const partition& each) {
+        return each.parent().id != change.from.id && !is_removed(*each.feed);
+    };
     // The partitions of a successor, which has shared the table, keep its name.
     for (const auto& each : *tables) {
-        if (each.parent().id == former.id || !each.feed->noted->note.removed.empty()) continue;
-        if (auto refused = detach(each); refused != "") return refused;
+        if (auto refused = stays(each) ? detach(each) : ""; refused != "") return refused;
     }
-    auto refused =
-        rename_table(database_, {former.target(options_), renamed.target(options_)}, host_);
-    if (refused != "") return refused;
+    std::erase_if(*tables, stays);
+    const std::array names = {change.from.target(options_), change.to.target(options_)};
+    if (auto refused = names[0] == names[1] ? "" : rename_table(database_, names, host_);
+        refused != "")
+        return refused;
     for (const auto& each : *tables) {
-        if (each.parent().id != former.id && each.feed->noted->note.removed.empty()) continue;
+        each.feed->is_placed = false;
         each.feed->table->is_outdated = true;
         auto done = tables_.redefine(
-            *each.feed, with_renamed_parent(each.feed->stored.definition, each.level, name));
+            *each.feed, with_renamed_parent(each.feed->stored.definition, each.level, change.to));
         if (!done) return std::unexpected(done.error());
     }
     return "";
 }
 
-// Displaces another parent that has the name, unless a new parent can use that table as it is.
-refusal parent_names::make_room(const definition& now, const outline_parent& parent) {
+// Displaces the parent of the first of the tables that is attached to it.
+database_result<void> parent_names::displace(const definition& now, const partitions& tables) {
+    for (const auto& each : tables) {
+        const auto is_below = is_attached(each);
+        if (!is_below) return std::unexpected(is_below.error());
+        if (!*is_below) continue;
+        const auto& parent = each.parent();
+        const auto is_later = has_later_partitions(now, parent.target(options_));
+        if (!is_later) return std::unexpected(is_later.error());
+        if (*is_later) break;
+        return as_obstacle(rename(now, {parent, displaced(parent, parent.name)}));
+    }
+    return {};
+}
+
+database_result<void> parent_names::free_name(const definition& now) {
+    const auto rivals = find(now, [&](const outline_parent& each) {
+        return each.name == now.feed.stored.source && each.id != now.outline.id;
+    });
+    return rivals ? displace(now, *rivals) : std::unexpected(rivals.error());
+}
+
+database_result<void> parent_names::make_room(const definition& now, const outline_parent& parent) {
     auto rivals = find(now, [&](const outline_parent& each) {
         return each.name == parent.name && each.id != parent.id;
     });
-    if (!rivals || rivals->empty()) return rivals ? refusal("") : std::unexpected(rivals.error());
+    if (!rivals) return std::unexpected(rivals.error());
+    if (rivals->empty()) return {};
     const auto own = find(now, [&](const outline_parent& each) { return each.id == parent.id; });
     if (!own) return std::unexpected(own.error());
     const bool shares_table = std::ranges::any_of(
         *own, [&](const partition& each) { return each.parent().name == parent.name; });
-    const bool is_new = shares_table || own->empty();
-    for (const auto& each : *rivals) {
-        const auto& noted = *each.feed->noted;
-        if (shares_table && (noted.has_left || !noted.note.removed.empty())) continue;
-        if (is_new && has_same_columns(*each.feed->outline, now.outline)) continue;
-        const auto is_below = is_attached(each);
-        if (!is_below) return std::unexpected(is_below.error());
-        const auto rival = each.parent();
-        if (*is_below) return rename(now, rival, displaced(rival).name);
-    }
-    return "";
+    const bool has_no_table = shares_table || own->empty();
+    std::erase_if(*rivals, [&](const partition& each) {
+        if (shares_table && (each.feed->noted->has_left || is_removed(*each.feed))) return true;
+        return has_no_table &&
+               (!options_.mirrors() || has_same_columns(*each.feed->outline, now.outline));
+    });
+    return displace(now, *rivals);
 }
 
-refusal parent_names::follow(const definition& now) {
-    if (!now.outline.parents || !options_.alters_tables() || !options_.names_parents()) return "";
-    for (const auto& each : *now.outline.parents) {
+database_result<void> parent_names::follow(const definition& now, std::string& text) {
+    if (!now.outline.parents || !options_.alters_tables() || !options_.names_parents()) return {};
+    for (std::size_t level = 0; level < now.outline.parents->size(); ++level) {
+        auto parent = (*now.outline.parents)[level];
         // A parent by inheritance is renamed by its own definition.
-        if (each.partitioning.empty()) continue;
-        // Without an order, this definition may be the older one.
-        auto refused = now.outline.is_ordered ? make_room(now, each) : "";
-        if (refused != "") return refused;
-        const auto former = present_name(now, each);
+        if (parent.partitioning.empty()) continue;
+        if (auto done = make_room(now, parent); !done) return done;
+        const auto former = present_name(now, parent);
         if (!former) return std::unexpected(former.error());
-        if (*former) refused = rename(now, **former, each.name);
+        if (!*former) continue;
+        const auto taken = read_target_table(database_.session(), parent.target(options_));
+        if (!taken) return std::unexpected(taken.error());
+        // The user may have made a new parent, or a view.
+        if (*taken && ((*taken)->is_partitioned || !(*taken)->is_table)) continue;
+        // The name of a parent is from today's catalog, so the table itself may still have it.
+        if (*taken || parent.name == now.feed.stored.source) {
+            if (!now.outline.is_ordered) continue;
+            parent = displaced(**former, parent.name);
+            text = with_renamed_parent(text, level, parent);
+        }
+        if (auto done = as_obstacle(rename(now, {**former, parent})); !done) return done;
+    }
+    return {};
+}
+
+refusal parent_names::restore(table_feed& feed) {
+    for (std::size_t level = 0; level < feed.outline->known_parents().size(); ++level) {
+        name_change change = {.from = feed.outline->known_parents()[level], .to = {}};
+        if (!change.from.wanted_name) continue;
+        change.to = {.id = change.from.id, .name = *change.from.wanted_name};
+        const auto name = change.to.target(options_);
+        const auto version = read_table_version(database_.session(), name);
+        if (!version) return std::unexpected(version.error());
+        if (!version->empty())
+            return "the copy of the partitioned table " + change.to.name.text() + " is named " +
+                   change.from.target(options_).text() +
+                   ", because another table has its name; unless the source has renamed or "
+                   "dropped one of the two, rename or drop " +
+                   name.text();
+        const auto outline = *feed.outline;
+        auto refused = rename({feed, outline, feed.noted->note.origin}, change);
         if (refused != "") return refused;
     }
     return "";
@@ -162,12 +236,21 @@ refusal parent_names::drop_displaced() {
         {std::string(displaced_prefix)});
     if (!found) return std::unexpected(found.error());
     for (const auto& row : *found) {
-        const auto table =
-            read_target_table(database_.session(), {row.string("nspname"), row.string("relname")});
+        const target_name name = {row.string("nspname"), row.string("relname")};
+        const auto is_own = [&](const table_feed* each) {
+            return each->table->name.schema == name.schema;
+        };
+        if (std::ranges::none_of(tables_.all_feeds(), is_own)) continue;
+        const auto table = read_target_table(database_.session(), name);
         if (!table) return std::unexpected(table.error());
         const auto has_leaves = *table ? tree_.has_leaves(**table) : true;
         if (!has_leaves) return std::unexpected(has_leaves.error());
-        if (auto refused = *has_leaves ? "" : tree_.drop(**table); refused != "") return refused;
+        if (*has_leaves) continue;
+        if (!options_.mirrors())
+            return "the source has replaced a partitioned table, whose copy is now empty; run: "
+                   "DROP TABLE " +
+                   name.quoted() + ";";
+        if (auto refused = tree_.drop(**table); refused != "") return refused;
     }
     return "";
 }

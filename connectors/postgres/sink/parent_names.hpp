@@ -2,20 +2,20 @@
 // source (README.md, "Names of parents"). Blocks; runs within the sink's transaction.
 #pragma once
 
-#include "connectors/postgres/sink/table_set.hpp"
+#include "connectors/postgres/sink/constraint_keeper.hpp"
 #include "connectors/postgres/sink/table_tree.hpp"
 
 namespace weir::connectors::postgres {
 
-// Whether another partitioned table has taken the name of one of the table's parents.
 bool has_displaced_parent(const table_outline& outline);
 
 class parent_names {
   public:
-    parent_names(target_database& database, table_set& tables, const sink_options& options,
-                 sdk::host host)
+    parent_names(target_database& database, table_set& tables, constraint_keeper& constraints,
+                 const sink_options& options, sdk::host host)
         : database_(database),
           tables_(tables),
+          constraints_(constraints),
           options_(options),
           host_(host),
           tree_(database, options, host) {}
@@ -25,9 +25,14 @@ class parent_names {
         const table_outline& outline;
         const std::string& origin;  // as in table_note
     };
-    // Call it before the feed gets the new outline.
-    refusal follow(const definition& now);
-    // Drops the displaced tables that have no partition left.
+    // Call it before the feed gets the new outline. Where a parent must wait for its name, `text`
+    // gets the name that the parent has meanwhile.
+    database_result<void> follow(const definition& now, std::string& text);
+    // Displaces the parent whose name the defined table has taken.
+    database_result<void> free_name(const definition& now);
+    // Gives the feed's displaced parents their names, if these are free.
+    refusal restore(table_feed& feed);
+    // For the displaced tables that have no partition left.
     refusal drop_displaced();
 
   private:
@@ -38,17 +43,24 @@ class parent_names {
     };
     using partitions = std::vector<partition>;
     using parent_filter = std::function<bool(const outline_parent&)>;
+    struct name_change {
+        outline_parent from;
+        outline_parent to;
+    };
 
     database_result<partitions> find(const definition& now, const parent_filter& matches);
     database_result<bool> is_attached(const partition& table);
+    database_result<bool> has_later_partitions(const definition& now, const target_name& table);
     database_result<std::optional<outline_parent>> present_name(const definition& now,
                                                                 const outline_parent& parent);
-    refusal make_room(const definition& now, const outline_parent& parent);
-    refusal rename(const definition& now, const outline_parent& former, const target_name& name);
+    database_result<void> make_room(const definition& now, const outline_parent& parent);
+    database_result<void> displace(const definition& now, const partitions& tables);
+    refusal rename(const definition& now, const name_change& change);
     refusal detach(const partition& table);
 
     target_database& database_;
     table_set& tables_;
+    constraint_keeper& constraints_;
     const sink_options& options_;
     sdk::host host_;
     table_tree tree_;

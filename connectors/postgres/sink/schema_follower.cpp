@@ -34,15 +34,6 @@ bool was_partition_of_other(const table_outline& table, const target_name& name,
     });
 }
 
-// The definition of a table that is gone has no parents, but the target still has it below them.
-void keep_last_parents(const table_feed& feed, table_outline& outline, std::string& definition) {
-    if (outline.parents || !feed.outline || feed.outline->id != outline.id) return;
-    const auto parents = feed.outline->known_parents();
-    if (parents.empty() || feed.stored.definition.empty()) return;
-    outline.last_parents.assign(parents.begin(), parents.end());
-    definition = with_last_parents(definition, feed.stored.definition);
-}
-
 std::unexpected<database_error> replaced_parent(const table_feed& feed) {
     return obstacle("the source has replaced the partitioned table " + feed.stored.source.text() +
                     " by an ordinary one; rename or drop " + feed.table->name.text());
@@ -51,12 +42,6 @@ std::unexpected<database_error> replaced_parent(const table_feed& feed) {
 std::string primary_key_name(const sink_table& table) {
     const auto* key = table.writer ? table.writer->table().primary_key() : nullptr;
     return key == nullptr ? "" : key->constraint;
-}
-
-database_result<void> as_obstacle(const refusal& refused) {
-    if (!refused) return std::unexpected(refused.error());
-    if (!refused->empty()) return obstacle(*refused);
-    return {};
 }
 
 }  // namespace
@@ -68,8 +53,8 @@ schema_follower::schema_follower(target_database& database, table_set& tables,
       options_(options),
       host_(host),
       tree_(database, options, host),
-      parents_(database, tables, options, host),
       constraints_(database, tables, options, host),
+      parents_(database, tables, constraints_, options, host),
       builder_(database, tables, constraints_, options, host) {
     tables_.on_violation([this](auto& table, const auto& error) { return make_way(table, error); });
     tables_.on_refusal([this](table_feed& feed, const database_error& refused,
@@ -109,8 +94,8 @@ database_result<void> schema_follower::define(table_feed& feed, const weir_recor
     has_work_ |= feed.is_replaying;
     if (is_changed) {
         auto done = tables_.flush_all();
-        if (done) done = drop_namesake(feed, *outline);
-        if (done) done = as_obstacle(parents_.follow({feed, *outline, origin}));
+        if (done) done = drop_namesake(feed, *outline, origin);
+        if (done) done = follow_parents(feed, *outline, text, origin);
         if (done) done = follow_rename(feed, *outline, origin);
         if (done && is_followed(feed)) done = leave_former(feed, {*feed.outline, *outline});
         if (done) done = detach_siblings(*outline, origin);
@@ -118,7 +103,6 @@ database_result<void> schema_follower::define(table_feed& feed, const weir_recor
         if (done && feed.table->writer) done = tables_.reload(*feed.table);
         if (done && is_followed(feed)) done = drop_expressions(feed, *outline);
         if (!done) return done;
-        keep_last_parents(feed, *outline, text);
         tables_.hidden().note_definition(tables_, feed, *outline);
     }
     check_lost_columns(feed, *outline);
@@ -150,6 +134,24 @@ database_result<void> schema_follower::define(table_feed& feed, const weir_recor
     if (auto done = as_obstacle(builder_.separate_keys(feed)); !done) return done;
     const auto refused = awaits_siblings(feed) ? "" : place(feed, false);
     if (!refused) return std::unexpected(refused.error());
+    return {};
+}
+
+// Afterwards, the outline and its text name the parents as the target does.
+database_result<void> schema_follower::follow_parents(const table_feed& feed,
+                                                      table_outline& outline, std::string& text,
+                                                      const std::string& origin) {
+    const auto received = text;
+    if (auto done = parents_.follow({feed, outline, origin}, text); !done) return done;
+    // The definition of a table that is gone has no parents, but its copy is still below them.
+    if (!outline.parents && feed.outline && feed.outline->id == outline.id &&
+        !feed.outline->known_parents().empty())
+        text = with_last_parents(text, feed.stored.definition);
+    if (text == received) return {};
+    auto changed = read_outline(*base::json::value::parse(text));
+    if (!changed) return obstacle(changed.error());
+    changed->is_ordered = outline.is_ordered;
+    outline = std::move(*changed);
     return {};
 }
 
@@ -310,12 +312,17 @@ database_result<void> schema_follower::keep_parents(table_feed& feed, std::size_
 
 // The source has given the name of a partitioned table to this table, whose rows would otherwise go
 // to the former partitions. Their own definitions or removals follow later.
-database_result<void> schema_follower::drop_namesake(table_feed& feed,
-                                                     const table_outline& outline) {
+database_result<void> schema_follower::drop_namesake(table_feed& feed, const table_outline& outline,
+                                                     const std::string& origin) {
     if (!options_.alters_tables() || !options_.names_parents() || !outline.is_exact) return {};
     // The sink may have created a parent of this name since it last looked.
     auto done = feed.table->writer ? tables_.refresh(*feed.table) : tables_.reload(*feed.table);
     if (!done || !feed.table->writer || !feed.table->writer->table().is_partitioned) return done;
+    if (options_.mirrors()) {
+        done = parents_.free_name({feed, outline, origin});
+        if (done) done = tables_.reload(*feed.table);
+        if (!done || !feed.table->writer) return done;
+    }
     const auto family = tree_.family_of(feed.table->name.quoted());
     if (!family) return std::unexpected(family.error());
     std::vector<table_feed*> partitions;
@@ -417,6 +424,8 @@ database_result<bool> schema_follower::make_way(sink_table& table,
 }
 
 refusal schema_follower::place(table_feed& feed, bool is_at_cut) {
+    const auto waits = is_at_cut ? parents_.restore(feed) : "";
+    if (waits != "") return waits;
     const auto outline = as_configured(*feed.outline, options_, feed.stored.topic);
     const auto placed = tree_.place(feed.table->name, outline, is_at_cut);
     feed.is_detached = false;
@@ -424,7 +433,8 @@ refusal schema_follower::place(table_feed& feed, bool is_at_cut) {
     if (is_at_cut && !placed->missing_parent.empty()) tables_.warn_once(placed->missing_parent);
     // A parent by inheritance may be defined after its child.
     feed.is_placed = placed->obstacle.empty() && (is_at_cut || is_partition(outline));
-    if (!placed->missing_parent.empty() && !is_at_cut) feed.is_placed = false;
+    if (!is_at_cut && (!placed->missing_parent.empty() || has_displaced_parent(outline)))
+        feed.is_placed = false;
     if (placed->has_changed) {
         feed.has_parts = false;
         for (auto* each : tables_.all_feeds()) {
@@ -507,11 +517,24 @@ database_result<void> schema_follower::settle_tables(const std::vector<table_fee
             if (!each->is_placed) unsettled_.insert(each->stored.topic);
             if (obstacle_.empty()) obstacle_ = *refused;
         }
-        if (auto done = removes ? drop_parents() : database_result<void>(); !done) return done;
+        auto done = removes ? drop_parents() : database_result<void>();
+        if (done && removes) done = restore_parents(feeds);
+        if (!done) return done;
     }
     const auto refused = parents_.drop_displaced();
     if (!refused) return std::unexpected(refused.error());
     if (obstacle_.empty()) obstacle_ = *refused;
+    return {};
+}
+
+// Comes first, because a new partition would otherwise create another parent. place() reports what
+// is left.
+database_result<void> schema_follower::restore_parents(const std::vector<table_feed*>& feeds) {
+    for (auto* each : feeds) {
+        if (!is_followed(*each) || !each->noted->note.removed.empty()) continue;
+        if (auto refused = parents_.restore(*each); !refused)
+            return std::unexpected(refused.error());
+    }
     return {};
 }
 

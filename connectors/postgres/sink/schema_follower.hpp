@@ -25,13 +25,16 @@ class schema_follower {
     bool is_followed(const table_feed& feed) const;
     database_result<void> follow_rename(table_feed& feed, const table_outline& outline,
                                         const std::string& origin);
+    database_result<void> follow_parents(const table_feed& feed, table_outline& outline,
+                                         std::string& text, const std::string& origin);
     database_result<void> follow_relatives(const table_feed& feed,
                                            const std::vector<shared_column_change>& changes);
     database_result<void> detach_siblings(const table_outline& outline, const std::string& origin);
     database_result<void> leave_former(table_feed& feed, const outline_change& change);
     // Detaches the table from all but its nearest `count` parents.
     database_result<void> keep_parents(table_feed& feed, std::size_t count);
-    database_result<void> drop_namesake(table_feed& feed, const table_outline& outline);
+    database_result<void> drop_namesake(table_feed& feed, const table_outline& outline,
+                                        const std::string& origin);
     bool awaits_siblings(const table_feed& feed) const;
     void note_numbers(table_feed& feed);
     void check_lost_columns(table_feed& feed, const table_outline& outline);
@@ -46,6 +49,7 @@ class schema_follower {
     refusal place(table_feed& feed, bool is_at_cut);
     database_result<void> settle_tables(const std::vector<table_feed*>& feeds);
     database_result<void> drop_parents();
+    database_result<void> restore_parents(const std::vector<table_feed*>& feeds);
     database_result<void> settle_parts(const std::vector<table_feed*>& feeds,
                                        const topic_loads& loads);
     database_result<void> check_children(const std::vector<table_feed*>& feeds);
@@ -55,8 +59,8 @@ class schema_follower {
     const sink_options& options_;
     sdk::host host_;
     table_tree tree_;
-    parent_names parents_;
     constraint_keeper constraints_;
+    parent_names parents_;
     part_builder builder_;
     std::vector<target_name> dropped_parents_;
     std::set<std::string> unsettled_;

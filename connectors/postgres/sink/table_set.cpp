@@ -443,6 +443,8 @@ database_result<void> table_set::remember(table_feed& feed, table_outline outlin
 }
 
 database_result<void> table_set::redefine(table_feed& feed, std::string definition) {
+    // After an edit of `table`, the feed waits for its own next definition.
+    if (feed.stored.definition.empty()) return {};
     feed.stored.definition = std::move(definition);
     auto outline = read_outline(*base::json::value::parse(feed.stored.definition));
     if (!outline) return obstacle(outline.error());

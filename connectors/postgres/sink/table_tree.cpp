@@ -91,6 +91,12 @@ refusal try_change(target_database& database, const target_table& table, const s
     return try_change(database, sql, host);
 }
 
+database_result<void> as_obstacle(const refusal& refused) {
+    if (!refused) return std::unexpected(refused.error());
+    if (!refused->empty()) return obstacle(*refused);
+    return {};
+}
+
 refusal rename_table(target_database& database, const std::array<target_name, 2>& names,
                      const sdk::host& host) {
     auto [from, to] = names;

@@ -16,6 +16,7 @@ refusal try_change(target_database& database, const std::string& sql, const sdk:
 // For a change of the table, which may have a parent to lock first.
 refusal try_change(target_database& database, const target_table& table, const std::string& sql,
                    const sdk::host& host);
+database_result<void> as_obstacle(const refusal& refused);
 // Also moves the table to the other schema.
 refusal rename_table(target_database& database, const std::array<target_name, 2>& names,
                      const sdk::host& host);

@@ -1,0 +1,112 @@
+"""Goal: a partitioned table of the copy follows its OID through renames, with its views.
+Method: short scenarios (sync_pair.py)."""
+from sync_edits import reset
+from sync_follow import EVENTS, ROWS, THIRD, follow, wait_for_problem
+from sync_pair import full_scenario, main, scenario
+from sync_schemas import MIRROR
+
+TOTAL = "create view total as select count(*) from events;"
+OTHER = """create table other(id int primary key, n int) partition by range (id);
+    create table other_1 partition of other default; insert into other values (1, 1);"""
+SWAP = """alter table events rename to spare; alter table other rename to events;
+    alter table spare rename to other"""
+COLUMNS = """select attrelid::regclass::text, attname from pg_attribute
+    where attrelid::regclass::text ~ '^(events|other)(_.)?$' and attnum > 0"""
+
+
+def renames_parents_at_a_new_partition(sync, mode):
+    sync.both(EVENTS + f"""
+        create table events_3 partition of events {THIRD[:-1]} partition by list (id);
+        create table events_4 partition of events_3 for values in (1);
+        create view total as select count(*) from events;
+        create view part as select count(*) from events_3""")
+    sync.start({**MIRROR, "schema.evolution": mode}).streaming()
+    for each in ("""alter table events rename to log; alter table events_3 rename to log_3;
+            create table log_5 partition of log_3 for values in (2);
+            insert into log values (2, 20)""", "alter table log rename to events",
+                 """alter table events rename to former;
+            create table events(id int, day int, v text, primary key (id, day))
+                partition by range (day);
+            create table late partition of events for values from (50) to (60);
+            insert into events values (3, 50); insert into former values (4, 1)"""):
+        follow(sync, each)
+        sync.expect_same("table total union all table part")
+    sync.expect_same("select attname from pg_attribute where attrelid = 'former'::regclass")
+    sync.verb("verify", 0)
+
+
+@scenario
+def a_mirror_renames_parents_at_a_new_partition(sync):
+    renames_parents_at_a_new_partition(sync, "mirror")
+
+
+@full_scenario
+def basic_renames_parents_at_a_new_partition(sync):
+    renames_parents_at_a_new_partition(sync, "basic")
+
+
+@full_scenario
+def parents_exchange_their_names(sync):
+    sync.both(EVENTS + TOTAL)
+    sync.source(ROWS + OTHER)
+    sync.start(MIRROR).streaming()
+    follow(sync, SWAP)
+    sync.expect("table total", 19)
+    sync.expect_same(COLUMNS)
+
+
+@full_scenario
+def a_parent_and_an_ordinary_table_exchange_their_names(sync):
+    sync.both(EVENTS + TOTAL)
+    sync.source(ROWS + "create table other(id int primary key); insert into other values (1)")
+    sync.start(MIRROR).streaming()
+    for each in (SWAP + "; insert into events values (2)", SWAP + "; update events set v = 'x'",
+                 "drop table other; alter table events rename to other"):
+        follow(sync, each)
+        sync.expect("table total", 19)
+
+
+@full_scenario
+def a_foreign_key_moves_to_the_successor(sync):
+    sync.source(EVENTS + ROWS + """create table link(id int primary key, day int,
+        constraint f foreign key (id, day) references events)""")
+    sync.start(MIRROR).streaming()
+    sync.expect_same("select conname from pg_constraint where conname = 'f'")
+    follow(sync, f"""alter table events rename to other;
+        create table events(like other including all) partition by range (day);
+        create table events_3 partition of events {THIRD} insert into events values (20, 20);
+        alter table link drop constraint f, add constraint f foreign key (id, day)
+            references events;
+        insert into link values (20, 20)""")
+
+
+@full_scenario
+def a_reset_keeps_a_parent_that_has_replaced_another(sync):
+    sync.source(EVENTS + ROWS)
+    sync.start(MIRROR).streaming()
+    follow(sync, """drop table events;
+        create table events(id int, day int, v text, n int, primary key (id, day))
+            partition by range (day);
+        create table events_5 partition of events for values from (50) to (60);
+        create table events_6 partition of events for values from (60) to (70);
+        insert into events values (50, 50), (60, 60)""")
+    sync.expect_same(COLUMNS)
+    sync.target(TOTAL)
+    reset(sync, "copy")
+    follow(sync, "insert into events values (51, 51)")
+    sync.expect("table total", 3)
+
+
+@full_scenario
+def basic_reports_a_dropped_parent_whose_name_is_taken(sync):
+    sync.source(EVENTS + ROWS + OTHER)
+    sync.start().streaming()
+    sync.source("drop table events")
+    sync.until(lambda: "stays in the target" in sync.weir.log(), "the warning")
+    sync.source("alter table other rename to events")
+    sync.equal("events")
+    wait_for_problem(sync, "has dropped table public.events_.* stays in the target")
+
+
+if __name__ == "__main__":
+    main()
