@@ -174,5 +174,16 @@ def while_weir_crashes(sync):
     judge(sync, copies)
 
 
+@full_scenario
+def after_a_reset(sync):
+    """The sinks repeat the old changes in tables that have the newest schema."""
+    copies = begin(sync)
+    migrate(copies, lambda generator: maybe_catch_up(sync, generator))
+    judge(sync, copies)
+    for each in copies:
+        weir("reset", each.name, "--file", sync.weir.file, "--yes").check_returncode()
+    judge(sync, copies)
+
+
 if __name__ == "__main__":
     main()

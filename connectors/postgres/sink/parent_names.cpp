@@ -181,7 +181,8 @@ database_result<void> parent_names::make_room(const definition& now, const outli
     return displace(now, *rivals);
 }
 
-database_result<void> parent_names::follow(const definition& now, std::string& text) {
+database_result<void> parent_names::follow(const definition& now, std::string& text,
+                                           std::vector<target_name>& abandoned) {
     if (!now.outline.parents || !options_.alters_tables() || !options_.names_parents()) return {};
     for (std::size_t level = 0; level < now.outline.parents->size(); ++level) {
         auto parent = (*now.outline.parents)[level];
@@ -193,8 +194,11 @@ database_result<void> parent_names::follow(const definition& now, std::string& t
         if (!*former) continue;
         const auto taken = read_target_table(database_.session(), parent.target(options_));
         if (!taken) return std::unexpected(taken.error());
-        // The user may have made a new parent, or a view.
-        if (*taken && ((*taken)->is_partitioned || !(*taken)->is_table)) continue;
+        // The target may be newer than the records, or have a parent or view of the user's.
+        if (*taken && ((*taken)->is_partitioned || !(*taken)->is_table)) {
+            abandoned.push_back((*former)->target(options_));
+            continue;
+        }
         // The name of a parent is from today's catalog, so the table itself may still have it.
         if (*taken || parent.name == now.feed.stored.source) {
             if (!now.outline.is_ordered) continue;

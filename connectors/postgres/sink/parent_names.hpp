@@ -26,8 +26,10 @@ class parent_names {
         const std::string& origin;  // as in table_note
     };
     // Call it before the feed gets the new outline. Where a parent must wait for its name, `text`
-    // gets the name that the parent has meanwhile.
-    database_result<void> follow(const definition& now, std::string& text);
+    // gets the name that the parent has meanwhile. If the target has a parent under both names, the
+    // former one is added to `abandoned`.
+    database_result<void> follow(const definition& now, std::string& text,
+                                 std::vector<target_name>& abandoned);
     // Displaces the parent whose name the defined table has taken.
     database_result<void> free_name(const definition& now);
     // Gives the feed's displaced parents their names, if these are free.

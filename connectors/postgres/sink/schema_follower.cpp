@@ -142,7 +142,8 @@ database_result<void> schema_follower::follow_parents(const table_feed& feed,
                                                       table_outline& outline, std::string& text,
                                                       const std::string& origin) {
     const auto received = text;
-    if (auto done = parents_.follow({feed, outline, origin}, text); !done) return done;
+    if (auto done = parents_.follow({feed, outline, origin}, text, dropped_parents_); !done)
+        return done;
     // The definition of a table that is gone has no parents, but its copy is still below them.
     if (!outline.parents && feed.outline && feed.outline->id == outline.id &&
         !feed.outline->known_parents().empty())
