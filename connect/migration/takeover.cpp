@@ -73,13 +73,13 @@ void keep_records(section& source) {
     if (!source.value("format").empty()) return;
     source.set("columns.fill_deletes", "true");
     source.set("snapshot.generated_columns", "true");
-    const bool has_masks = std::ranges::any_of(source.given, [](const auto& each) {
-        return configs::matches_any("column.mask.*|column.truncate.*", each.first);
+    const bool hides_columns = std::ranges::any_of(source.given, [](const auto& each) {
+        return configs::matches_any("column.mask.*|column.truncate.*|column.*list", each.first);
     });
-    if (has_masks && source.value("columns.distinct_keys").empty()) {
+    if (hides_columns && source.value("columns.distinct_keys").empty()) {
         source.set("columns.plain_keys", "true");
         source.comment(note_label, "columns.plain_keys",
-                       "as in Debezium, a record's key has the clear value of a masked column");
+                       "as in Debezium, a record's key has the clear value of a hidden column");
     }
     // Debezium 1 adjusts names, and has database.server.name instead of topic.prefix.
     if (!source.value("topic.prefix").empty()) source.set("schema.name.adjustment.mode", "none");

@@ -119,6 +119,25 @@ def keys_can_keep_clear_values(sync):
 
 
 @full_scenario
+def hidden_columns_can_keep_their_defaults(sync):
+    """As in Debezium 3.7, where an excluded key column is also optional."""
+    sync.source("""create table t(id int, k int default 5, s text default 'none',
+        n text not null default 'new', primary key (id, k))""")
+    sync.start({"from": ["unused"]}, {
+        **DEBEZIUM, "column.truncate.to.2.chars": "public.t.s,public.t.n",
+        "column.exclude.list": "public.t.k", "columns.distinct_keys": False,
+        "columns.plain_keys": True, "columns.fill_deletes": True, "key_converter": "json_schema",
+        "converter": "json", "value.converter.replace.null.with.default": True})
+    sync.until(lambda: "streaming from" in sync.weir.log(), "the stream")
+    sync.source("insert into t values (1, 1, null, 'abc'); delete from t")
+    added, removed = sync.records("shop.public.t", 2)[:2]
+    assert json.loads(added.key())["schema"]["fields"][1] == {
+        "type": "int32", "optional": True, "field": "k"}
+    assert json.loads(added.value())["after"] == {"id": 1, "s": "none", "n": "ab"}
+    assert json.loads(removed.value())["before"] == {"id": 1, "s": "none", "n": "ne"}
+
+
+@full_scenario
 def soft_deletes_and_filters(sync):
     sync.source(SHOP)
     rewrite = {**UNWRAP, "delete.tombstone.handling.mode": "rewrite"}

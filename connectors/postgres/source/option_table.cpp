@@ -137,7 +137,8 @@ constexpr option rows[] = {
     {.name = "columns.plain_keys",
      .type = boolean,
      .initial = "false",
-     .text = "Whether record keys have the clear values of hidden columns, as Debezium's do."},
+     .text = "Whether record keys have the clear values of hidden columns, and schemas their "
+             "defaults, as Debezium's do."},
     {.name = "columns.fill_deletes",
      .type = boolean,
      .initial = "false",

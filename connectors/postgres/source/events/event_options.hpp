@@ -61,6 +61,8 @@ struct event_options {
     bool checks_encoding = false;                        // the server does not guarantee UTF-8
     std::vector<std::string> message_prefixes_included;  // regular expressions
     std::vector<std::string> message_prefixes_excluded;
+
+    bool hides_like_debezium() const { return has_plain_keys && format != event_format::exact; }
 };
 
 }  // namespace weir::connectors::postgres

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "connect/data/value.hpp"
 #include "connectors/postgres/source/rules/hashing.hpp"
 #include "connectors/postgres/types/text_nested.hpp"
 
@@ -90,6 +91,16 @@ bool row_reader::may_lose(failure why) const {
            why != null_in_required;
 }
 
+weir_value row_reader::fill_of(const column_plan& plan) const {
+    auto out = *plan.fill;
+    if (plan.change == nullptr || out.kind != WEIR_STRING || !options_.hides_like_debezium())
+        return out;
+    out = sdk::text_value(
+        WEIR_STRING, changed_text({plan.with, plan.change, plan.length}, connect::data::text(out)));
+    out.schema = plan.fill->schema;
+    return out;
+}
+
 read_problem row_reader::read(const row_schemas& rows, const row_source& from, leniency lenient,
                               std::span<weir_value> out) {
     for (std::size_t field = 0; field < rows.columns.size(); ++field) {
@@ -104,7 +115,7 @@ read_problem row_reader::read(const row_schemas& rows, const row_source& from, l
         if (may_lose(why)) lost_.push_back({plan.index, std::exchange(why, nullptr), fills});
         if (why != nullptr) return {why, plan.index, how.dimensions};
         if (needs_value && !fills) return {null_in_required, plan.index, 0};
-        out[field] = fills ? *plan.fill : sdk::null_value(plan.with.schema);
+        out[field] = fills ? fill_of(plan) : sdk::null_value(plan.with.schema);
     }
     return {};
 }

@@ -66,6 +66,7 @@ class row_reader {
     failure read_cell(const place& at, const cell& from, decode_state& how, weir_value& out) const;
     std::string_view changed_text(const place& at, std::string_view text) const;
     std::string_view mask(std::uint32_t characters) const;
+    weir_value fill_of(const column_plan& plan) const;
     bool may_lose(failure why) const;
 
     const event_options& options_;

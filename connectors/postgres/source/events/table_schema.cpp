@@ -79,9 +79,11 @@ std::string table_schema::field_name(std::string_view column) const {
 }
 
 void table_schema::set_fill(column_plan& plan) const {
-    // The default of a hidden column must stay hidden too.
+    // The default of a hidden column is hidden too, except in Debezium.
     const column without_default;
-    const auto& of = plan.change == nullptr ? of_.columns[plan.index] : without_default;
+    const auto& of = plan.change == nullptr || with_.options.hides_like_debezium()
+                         ? of_.columns[plan.index]
+                         : without_default;
     if (!plan.required) return;
     const auto* initial = with_.options.has_debezium_defaults
                               ? debezium_initial_of(plan.with, of, with_.book)
@@ -146,7 +148,7 @@ const weir_schema* table_schema::field_schema(const column_plan& of, bool known)
     const auto* const change = of.change;
     schema_change made{.optional = !known || !of.required};
     const bool changed = change != nullptr && change->is != column_change::kind::none;
-    if (known && !changed) {
+    if (known && (!changed || with_.options.hides_like_debezium())) {
         const auto& column = of_.columns[of.index];
         const bool is_as_debezium =
             with_.options.has_debezium_defaults && with_.options.format != event_format::exact;
@@ -171,10 +173,14 @@ void table_schema::make_key() {
     for (const auto index : record_key(of_, with_.options)) {
         auto made = key_plan_of(index);
         if (!made) continue;
+        // Debezium's stream knows neither NOT NULL nor the default of an excluded column.
+        const bool is_known = !with_.options.hides_like_debezium() ||
+                              with_.options.columns.captures(of_, of_.columns[index]);
+        made->required &= is_known;
         if (with_.options.avro_keys) set_fill(*made);
         const auto& plan = key_.emplace_back(std::move(*made));
         const auto name = with_.book.keep(field_name(of_.columns[index].name));
-        fields.emplace_back(name, field_schema(plan, true));
+        fields.emplace_back(name, field_schema(plan, is_known));
         open_fields.emplace_back(name, field_schema(plan, false));
     }
     if (key_.empty()) return;
