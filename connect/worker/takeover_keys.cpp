@@ -114,15 +114,20 @@ std::expected<bool, run_end> takeover_keys::has_written(const kafka::record& own
     if (topic == topics->end()) return false;
     bool is_written = false;
     const auto former_key = former_key_in(own.headers);
+    // Without keys, the row is identified by its former key, and may be in any partition.
+    std::int64_t row_ms = -1;
+    std::int64_t delete_ms = 0;
     const auto visit = [&](const kafka::message& stored) {
+        const auto headers = stored.headers();
         if (!own.key) {
-            // A step has removed the key, so the row must follow the last key change's delete.
-            if (std::ranges::count(stored.headers(), "__debezium.newkey", &kafka::header::key) > 0)
-                is_written = false;
-            is_written |= former_key && former_key_in(stored.headers()) == former_key;
+            if (std::ranges::count(headers, "__debezium.newkey", &kafka::header::key) > 0)
+                delete_ms = std::max(delete_ms, stored.timestamp_ms);
+            if (former_key && former_key_in(headers) == former_key)
+                row_ms = std::max(row_ms, stored.timestamp_ms);
+            is_written = row_ms >= delete_ms;
         } else if (stored.key && std::ranges::equal(*stored.key, *own.key)) {
             is_written = stored.value.has_value() == own.value.has_value() &&
-                         (!former_key || former_key_in(stored.headers()));
+                         (!former_key || former_key_in(headers));
         }
         return true;
     };

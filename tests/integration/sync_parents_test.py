@@ -53,6 +53,63 @@ def parents_exchange_their_names(sync):
     follow(sync, SWAP)
     sync.expect("table total", 19)
     sync.expect_same(COLUMNS)
+    reset(sync, "copy")
+    follow(sync, "insert into other values (20, 1)")
+    sync.expect("table total", 20)
+    sync.expect_same(COLUMNS)
+
+
+def a_successor_gets_its_own_table(sync, mode):
+    sync.both(EVENTS + TOTAL + "alter table events add n numeric(12, 4) check (n > 0)")
+    sync.source(ROWS + "update events set n = 1.2345")
+    sync.start({**MIRROR, "schema.evolution": mode}).streaming()
+    follow(sync, f"""alter table events rename to other;
+        create table events(id int, day int, n numeric(10, 2), primary key (id, day))
+            partition by range (day);
+        create table events_3 partition of events {THIRD} insert into events values (1, 20, -1)""",
+           "alter table events rename to failed; alter table other rename to events")
+    sync.expect("table total", 19)
+
+
+@full_scenario
+def full_gives_a_successor_its_own_table(sync):
+    a_successor_gets_its_own_table(sync, "full")
+
+
+@full_scenario
+def basic_gives_a_successor_its_own_table(sync):
+    a_successor_gets_its_own_table(sync, "basic")
+
+
+@full_scenario
+def a_successor_continues_in_the_copy_of_a_dropped_parent(sync):
+    sync.both(EVENTS)
+    sync.target(TOTAL)
+    sync.start(MIRROR).streaming()
+    follow(sync, "drop table events;" + EVENTS + ROWS)
+    sync.expect("table total", 19)
+
+
+@full_scenario
+def parents_move_between_schemas(sync):
+    sync.both(EVENTS + TOTAL + "create schema archive")
+    sync.source(ROWS)
+    sync.start(MIRROR).streaming()
+    follow(sync, """alter table events set schema archive;
+        create table events(id int primary key) partition by range (id);
+        create table late partition of events default; insert into events values (1)""")
+    sync.expect("table total", 19)
+
+
+@full_scenario
+def a_view_with_the_new_name_is_a_problem(sync):
+    sync.both(EVENTS + "create view other as table events")
+    sync.source(ROWS)
+    sync.start().streaming()
+    sync.source("drop view other; alter table events rename to other")
+    wait_for_problem(sync, "because another table has its name")
+    sync.target("drop view other")
+    follow(sync, "update other set v = 'x'")
 
 
 @full_scenario

@@ -272,6 +272,8 @@ struct partition_place {
 // Leaves out the tables that are gone.
 database_result<std::map<oid, partition_place>> read_places(sql_session& on,
                                                             const std::vector<oid>& tables);
+// Those of the tables that no longer exist, in ascending order.
+database_result<std::vector<oid>> find_dropped(sql_session& on, const std::vector<oid>& tables);
 
 // One table as it is now; nothing when it is gone.
 database_result<std::optional<table_facts>> read_table(sql_session& on, oid id);

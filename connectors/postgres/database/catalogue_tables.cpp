@@ -345,15 +345,10 @@ database_result<void> read_details(sql_session& on, std::vector<table_facts>& ta
         if (auto done = read(on, ids, by_id); !done) return done;
     }
     // A table that was dropped between these queries would seem to have lost its key or parents.
-    const auto gone = on.query(
-        "SELECT id FROM unnest($1::oid[]) id WHERE NOT EXISTS (SELECT FROM pg_class WHERE oid = "
-        "id)",
-        {ids});
-    if (!gone) return std::unexpected(gone.error());
-    for (const auto& row : *gone) {
-        std::erase_if(tables,
-                      [id = row.number<oid>("id")](const auto& each) { return each.of.id == id; });
-    }
+    const auto dropped = find_dropped(on, oids);
+    if (!dropped) return std::unexpected(dropped.error());
+    std::erase_if(
+        tables, [&](const auto& each) { return std::ranges::binary_search(*dropped, each.of.id); });
     return {};
 }
 
@@ -404,6 +399,19 @@ database_result<std::optional<table_facts>> read_table(sql_session& on, oid id) 
     if (auto read = read_details(on, out); !read) return std::unexpected(read.error());
     if (out.empty()) return std::nullopt;
     return std::move(out[0]);
+}
+
+database_result<std::vector<oid>> find_dropped(sql_session& on, const std::vector<oid>& tables) {
+    const auto got = on.query(
+        "SELECT id FROM unnest($1::oid[]) id WHERE NOT EXISTS (SELECT FROM pg_class WHERE oid = "
+        "id) ORDER BY id",
+        {oid_array(tables)});
+    if (!got) return std::unexpected(got.error());
+    std::vector<oid> out;
+    out.reserve(got->size());
+    for (const auto& row : *got)
+        out.push_back(row.number<oid>("id"));
+    return out;
 }
 
 database_result<std::map<oid, partition_place>> read_places(sql_session& on,

@@ -132,6 +132,9 @@ std::expected<table_outline, std::string> read_outline(const base::json::value& 
     out.parts = parts_in(definition["parts"]);
     for (const auto& each : definition["omitted"].items())
         out.omitted.push_back(each.integer().value_or(0));
+    out.server = definition["server"].string();
+    for (const auto& each : definition["dropped_parents"].items())
+        out.dropped_parents.push_back(each.integer().value_or(0));
     for (const auto& each : definition["former_siblings"].items())
         out.former_siblings[each["oid"].integer().value_or(0)] =
             static_cast<std::size_t>(each["parents"].integer().value_or(0));
@@ -219,6 +222,7 @@ std::string with_last_parents(const std::string& definition, const std::string& 
     auto out = value::parse(definition).value_or(value::object());
     const auto before = value::parse(earlier).value_or(value::object());
     out.set("last_parents", before[parents_member(before)]);
+    out.set("server", before["server"]);
     return out.dump();
 }
 

@@ -85,8 +85,10 @@ struct table_outline {
     std::vector<std::int64_t> omitted = {};  // attnums of columns that the source leaves out
     // The OIDs of former siblings, each with the number of parents that it has kept.
     std::map<std::int64_t, std::size_t> former_siblings = {};
-    bool repairs_siblings = false;    // a back-fill of all partitions follows
-    bool awaits_siblings = false;     // it must not be attached before their next definitions
+    std::vector<std::int64_t> dropped_parents = {};  // of other tables
+    std::string server = {};        // of a partition: the header __weir.origin, which the sink adds
+    bool repairs_siblings = false;  // a back-fill of all partitions follows
+    bool awaits_siblings = false;   // it must not be attached before their next definitions
     bool is_first_partition = false;  // so no definition has shown the root's changes
     bool replaces_rows = false;       // a key column is new, so a truncate and a back-fill follow
 

@@ -13,16 +13,19 @@ outline_parent displaced(outline_parent parent, const target_name& wanted) {
     return parent;
 }
 
-bool has_same_columns(const table_outline& one, const table_outline& other) {
-    return one.columns.size() == other.columns.size() &&
-           std::ranges::all_of(one.columns, [&](const outline_column& each) {
-               const auto* same = other.find(each.name);
-               return same != nullptr && same->has_type_of(each);
-           });
+bool has_other_types(const table_outline& one, const table_outline& other) {
+    return std::ranges::any_of(one.columns, [&](const outline_column& each) {
+        const auto* same = other.find(each.name);
+        return same != nullptr && !same->has_type_of(each);
+    });
 }
 
-bool is_removed(const table_feed& feed) {
-    return !feed.noted->note.removed.empty();
+// Whether a new parent can continue in the copy of a dropped one, with its views and grants.
+bool can_succeed(const outline_change& change, const sink_options& options) {
+    if (options.follows_columns() && !options.mirrors()) return true;
+    const auto is_kept = [&](const auto& each) { return change.now.find(each.name) != nullptr; };
+    return !has_other_types(change.before, change.now) &&
+           (!options.mirrors() || std::ranges::all_of(change.before.columns, is_kept));
 }
 
 }  // namespace
@@ -37,20 +40,18 @@ bool has_displaced_parent(const table_outline& outline) {
 database_result<parent_names::partitions> parent_names::find(const definition& now,
                                                              const parent_filter& matches) {
     partitions out;
-    const auto server = now.origin.substr(0, now.origin.find('/') + 1);
     for (auto* each : tables_.all_feeds()) {
         if (!each->outline) continue;
         const auto parents = each->outline->known_parents();
         const auto found = std::ranges::find_if(parents, matches);
         if (found == parents.end() || found->partitioning.empty()) continue;
         if (auto done = tables_.find_note(*each); !done) return std::unexpected(done.error());
-        const auto& note = each->noted->note;
-        if (note.has_several_writers || tables_.is_shared(*each)) continue;
+        if (each->noted->note.has_several_writers || tables_.is_shared(*each)) continue;
         // A reset of the source changes the origin, but not the OIDs.
         const bool is_same_table = each == &now.feed && each->outline->id == now.outline.id;
         // Without an order, the definitions of other tables may be the newer ones.
         const bool is_relative =
-            now.outline.is_ordered && !server.empty() && note.origin.starts_with(server);
+            now.outline.is_ordered && !now.server.empty() && each->outline->server == now.server;
         if (is_same_table || is_relative)
             out.push_back({each, static_cast<std::size_t>(found - parents.begin())});
     }
@@ -63,7 +64,7 @@ database_result<bool> parent_names::is_attached(const partition& table) {
     return above->size() > table.level && above->back() == table.parent().target(options_);
 }
 
-// After a reset or a restore, the table may be the copy of a later parent than the records name.
+// After a restore, the table may be the copy of a later parent than the records name.
 database_result<bool> parent_names::has_later_partitions(const definition& now,
                                                          const target_name& table) {
     if (!now.feed.is_replaying) return false;
@@ -71,8 +72,7 @@ database_result<bool> parent_names::has_later_partitions(const definition& now,
     if (!family) return std::unexpected(family.error());
     std::set<std::string> known;
     for (const auto* each : tables_.all_feeds()) {
-        // A reset keeps the definitions, but not their origins.
-        if (!each->outline || each->noted == nullptr || each->noted->note.origin.empty()) continue;
+        if (!each->outline) continue;
         known.insert(each->table->name.quoted());
         for (const auto& parent : each->outline->known_parents())
             known.insert(parent.target(options_).quoted());
@@ -100,32 +100,11 @@ database_result<std::optional<outline_parent>> parent_names::present_name(
     return version->empty() ? std::nullopt : std::optional(std::move(aside));
 }
 
-refusal parent_names::detach(const partition& table) {
-    table.feed->is_placed = false;
-    const auto is_below = is_attached(table);
-    if (!is_below) return std::unexpected(is_below.error());
-    if (!*is_below) return "";
-    if (auto done = tables_.refresh(*table.feed->table); !done)
-        return std::unexpected(done.error());
-    const auto parents = table.feed->outline->known_parents();
-    const auto child =
-        table.level == 0 ? table.feed->table->name : parents[table.level - 1].target(options_);
-    table.feed->table->is_outdated = true;
-    return constraints_.without_keys_to(*table.feed, [&] { return tree_.detach(child); });
-}
-
 refusal parent_names::rename(const definition& now, const name_change& change) {
-    auto tables =
+    // The partitions of a dropped predecessor move along.
+    const auto tables =
         find(now, [&](const outline_parent& each) { return each.name == change.from.name; });
     if (!tables) return std::unexpected(tables.error());
-    const auto stays = [&](const partition& each) {
-        return each.parent().id != change.from.id && !is_removed(*each.feed);
-    };
-    // The partitions of a successor, which has shared the table, keep its name.
-    for (const auto& each : *tables) {
-        if (auto refused = stays(each) ? detach(each) : ""; refused != "") return refused;
-    }
-    std::erase_if(*tables, stays);
     const std::array names = {change.from.target(options_), change.to.target(options_)};
     if (auto refused = names[0] == names[1] ? "" : rename_table(database_, names, host_);
         refused != "")
@@ -170,13 +149,13 @@ database_result<void> parent_names::make_room(const definition& now, const outli
     if (rivals->empty()) return {};
     const auto own = find(now, [&](const outline_parent& each) { return each.id == parent.id; });
     if (!own) return std::unexpected(own.error());
-    const bool shares_table = std::ranges::any_of(
-        *own, [&](const partition& each) { return each.parent().name == parent.name; });
-    const bool has_no_table = shares_table || own->empty();
+    const auto has_name = [&](const partition& each) { return each.parent().name == parent.name; };
+    if (std::ranges::any_of(*own, has_name)) return {};
     std::erase_if(*rivals, [&](const partition& each) {
-        if (shares_table && (each.feed->noted->has_left || is_removed(*each.feed))) return true;
-        return has_no_table &&
-               (!options_.mirrors() || has_same_columns(*each.feed->outline, now.outline));
+        const auto& noted = *each.feed->noted;
+        const bool is_gone = noted.has_left || noted.note.removed == "dropped" ||
+                             std::ranges::count(now.outline.dropped_parents, each.parent().id) > 0;
+        return own->empty() && is_gone && can_succeed({*each.feed->outline, now.outline}, options_);
     });
     return displace(now, *rivals);
 }
@@ -194,17 +173,21 @@ database_result<void> parent_names::follow(const definition& now, std::string& t
         if (!*former) continue;
         const auto taken = read_target_table(database_.session(), parent.target(options_));
         if (!taken) return std::unexpected(taken.error());
-        // The target may be newer than the records, or have a parent or view of the user's.
-        if (*taken && ((*taken)->is_partitioned || !(*taken)->is_table)) {
+        // The name of a parent is from today's catalog, so the table itself may still have it.
+        const bool is_free = !*taken && parent.name != now.feed.stored.source;
+        const auto refused = is_free ? rename(now, {**former, parent}) : "is taken";
+        if (!refused) return std::unexpected(refused.error());
+        if (refused->empty()) continue;
+        const auto is_later =
+            *taken && (*taken)->is_partitioned ? has_later_partitions(now, (*taken)->name) : false;
+        if (!is_later) return std::unexpected(is_later.error());
+        if (*is_later || !now.outline.is_ordered) {
+            if (is_free) return obstacle(*refused);
             abandoned.push_back((*former)->target(options_));
             continue;
         }
-        // The name of a parent is from today's catalog, so the table itself may still have it.
-        if (*taken || parent.name == now.feed.stored.source) {
-            if (!now.outline.is_ordered) continue;
-            parent = displaced(**former, parent.name);
-            text = with_renamed_parent(text, level, parent);
-        }
+        parent = displaced(**former, parent.name);
+        text = with_renamed_parent(text, level, parent);
         if (auto done = as_obstacle(rename(now, {**former, parent})); !done) return done;
     }
     return {};
@@ -225,7 +208,7 @@ refusal parent_names::restore(table_feed& feed) {
                    "dropped one of the two, rename or drop " +
                    name.text();
         const auto outline = *feed.outline;
-        auto refused = rename({feed, outline, feed.noted->note.origin}, change);
+        auto refused = rename({feed, outline, outline.server}, change);
         if (refused != "") return refused;
     }
     return "";

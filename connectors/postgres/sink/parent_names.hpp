@@ -2,7 +2,7 @@
 // source (README.md, "Names of parents"). Blocks; runs within the sink's transaction.
 #pragma once
 
-#include "connectors/postgres/sink/constraint_keeper.hpp"
+#include "connectors/postgres/sink/table_set.hpp"
 #include "connectors/postgres/sink/table_tree.hpp"
 
 namespace weir::connectors::postgres {
@@ -11,11 +11,10 @@ bool has_displaced_parent(const table_outline& outline);
 
 class parent_names {
   public:
-    parent_names(target_database& database, table_set& tables, constraint_keeper& constraints,
-                 const sink_options& options, sdk::host host)
+    parent_names(target_database& database, table_set& tables, const sink_options& options,
+                 sdk::host host)
         : database_(database),
           tables_(tables),
-          constraints_(constraints),
           options_(options),
           host_(host),
           tree_(database, options, host) {}
@@ -23,11 +22,11 @@ class parent_names {
     struct definition {
         const table_feed& feed;
         const table_outline& outline;
-        const std::string& origin;  // as in table_note
+        std::string_view server;  // as in table_outline
     };
     // Call it before the feed gets the new outline. Where a parent must wait for its name, `text`
-    // gets the name that the parent has meanwhile. If the target has a parent under both names, the
-    // former one is added to `abandoned`.
+    // gets the name that the parent has meanwhile. If a newer target has a parent under both names,
+    // the former one is added to `abandoned`.
     database_result<void> follow(const definition& now, std::string& text,
                                  std::vector<target_name>& abandoned);
     // Displaces the parent whose name the defined table has taken.
@@ -58,11 +57,9 @@ class parent_names {
     database_result<void> make_room(const definition& now, const outline_parent& parent);
     database_result<void> displace(const definition& now, const partitions& tables);
     refusal rename(const definition& now, const name_change& change);
-    refusal detach(const partition& table);
 
     target_database& database_;
     table_set& tables_;
-    constraint_keeper& constraints_;
     const sink_options& options_;
     sdk::host host_;
     table_tree tree_;

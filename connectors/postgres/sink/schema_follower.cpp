@@ -54,7 +54,7 @@ schema_follower::schema_follower(target_database& database, table_set& tables,
       host_(host),
       tree_(database, options, host),
       constraints_(database, tables, options, host),
-      parents_(database, tables, constraints_, options, host),
+      parents_(database, tables, options, host),
       builder_(database, tables, constraints_, options, host) {
     tables_.on_violation([this](auto& table, const auto& error) { return make_way(table, error); });
     tables_.on_refusal([this](table_feed& feed, const database_error& refused,
@@ -81,9 +81,12 @@ database_result<void> schema_follower::define(table_feed& feed, const weir_recor
     const auto event = base::json::value::parse(
         connect::data::text(connect::data::row_form(record.value).bytes()));
     if (!event) return bad_record("the table's definition is not valid JSON");
-    const auto& definition = (*event)["definition"];
+    auto definition = (*event)["definition"];
     if (definition["version"].integer() == 2 && definition["removed"].is_string())
         return note_removal(feed, definition);
+    // A reset deletes the notes, but the stored definitions still describe the target's parents.
+    if (!definition["parents"].items().empty())
+        definition.set("server", std::string(header_text(record, origin_header)));
     auto outline = read_outline(definition);
     if (!outline) return bad_record(outline.error());
     outline->is_ordered &= !has_header(record, connect::data::unordered_header);
@@ -94,8 +97,8 @@ database_result<void> schema_follower::define(table_feed& feed, const weir_recor
     has_work_ |= feed.is_replaying;
     if (is_changed) {
         auto done = tables_.flush_all();
-        if (done) done = drop_namesake(feed, *outline, origin);
-        if (done) done = follow_parents(feed, *outline, text, origin);
+        if (done) done = drop_namesake(feed, *outline, header_text(record, origin_header));
+        if (done) done = follow_parents(feed, *outline, text);
         if (done) done = follow_rename(feed, *outline, origin);
         if (done && is_followed(feed)) done = leave_former(feed, {*feed.outline, *outline});
         if (done) done = detach_siblings(*outline, origin);
@@ -139,10 +142,9 @@ database_result<void> schema_follower::define(table_feed& feed, const weir_recor
 
 // Afterwards, the outline and its text name the parents as the target does.
 database_result<void> schema_follower::follow_parents(const table_feed& feed,
-                                                      table_outline& outline, std::string& text,
-                                                      const std::string& origin) {
+                                                      table_outline& outline, std::string& text) {
     const auto received = text;
-    if (auto done = parents_.follow({feed, outline, origin}, text, dropped_parents_); !done)
+    if (auto done = parents_.follow({feed, outline, outline.server}, text, dropped_parents_); !done)
         return done;
     // The definition of a table that is gone has no parents, but its copy is still below them.
     if (!outline.parents && feed.outline && feed.outline->id == outline.id &&
@@ -314,13 +316,13 @@ database_result<void> schema_follower::keep_parents(table_feed& feed, std::size_
 // The source has given the name of a partitioned table to this table, whose rows would otherwise go
 // to the former partitions. Their own definitions or removals follow later.
 database_result<void> schema_follower::drop_namesake(table_feed& feed, const table_outline& outline,
-                                                     const std::string& origin) {
+                                                     std::string_view server) {
     if (!options_.alters_tables() || !options_.names_parents() || !outline.is_exact) return {};
     // The sink may have created a parent of this name since it last looked.
     auto done = feed.table->writer ? tables_.refresh(*feed.table) : tables_.reload(*feed.table);
     if (!done || !feed.table->writer || !feed.table->writer->table().is_partitioned) return done;
     if (options_.mirrors()) {
-        done = parents_.free_name({feed, outline, origin});
+        done = parents_.free_name({feed, outline, server});
         if (done) done = tables_.reload(*feed.table);
         if (!done || !feed.table->writer) return done;
     }

@@ -26,7 +26,7 @@ class schema_follower {
     database_result<void> follow_rename(table_feed& feed, const table_outline& outline,
                                         const std::string& origin);
     database_result<void> follow_parents(const table_feed& feed, table_outline& outline,
-                                         std::string& text, const std::string& origin);
+                                         std::string& text);
     database_result<void> follow_relatives(const table_feed& feed,
                                            const std::vector<shared_column_change>& changes);
     database_result<void> detach_siblings(const table_outline& outline, const std::string& origin);
@@ -34,7 +34,7 @@ class schema_follower {
     // Detaches the table from all but its nearest `count` parents.
     database_result<void> keep_parents(table_feed& feed, std::size_t count);
     database_result<void> drop_namesake(table_feed& feed, const table_outline& outline,
-                                        const std::string& origin);
+                                        std::string_view server);
     bool awaits_siblings(const table_feed& feed) const;
     void note_numbers(table_feed& feed);
     void check_lost_columns(table_feed& feed, const table_outline& outline);

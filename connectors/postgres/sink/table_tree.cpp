@@ -101,14 +101,20 @@ refusal rename_table(target_database& database, const std::array<target_name, 2>
                      const sdk::host& host) {
     auto [from, to] = names;
     std::vector<std::string> statements;
-    if (from.table != to.table)
-        statements.push_back(alter_table(from) + "RENAME TO " + connection::identifier(to.table));
-    from.table = to.table;
+    const auto rename = [&](const std::string& name) {
+        if (from.table != name)
+            statements.push_back(alter_table(from) + "RENAME TO " + connection::identifier(name));
+        from.table = name;
+    };
     if (from.schema != to.schema) {
         if (auto made = database.create_schema(to.schema); !made)
             return std::unexpected(made.error());
+        // Each schema may have another table with the name that this one has in the other.
+        if (from.table != to.table) rename("weir_moving");
         statements.push_back(alter_table(from) + "SET SCHEMA " + connection::identifier(to.schema));
+        from.schema = to.schema;
     }
+    rename(to.table);
     return try_change(database, base::join(statements, "; "), host);
 }
 

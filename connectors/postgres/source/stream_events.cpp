@@ -330,10 +330,10 @@ void stream_events::skip_delivered(const row_change& row, const stream_item& ite
         item.at == reached_.delivered.last && reached_.delivered.count_at_last == 0;
     if (!is_last && !with_.settings->events.transaction_metadata) return;
     using enum earlier_delivery;
-    change_place place = {
-        .at = item.at, .now_us = now_us_, .delivered = is_last ? first_record : all};
-    if (with_.exact == nullptr || with_.exact->admit(row, *item.in, place))
-        (void)with_.writer->row(row, item.in, place);
+    change_place place = {.at = item.at, .now_us = now_us_};
+    if (with_.exact != nullptr && !with_.exact->admit(row, *item.in, place)) return;
+    place.delivered = is_last ? first_record : all;
+    (void)with_.writer->row(row, item.in, place);
 }
 
 void stream_events::write(const row_change& row, const stream_item& item, table_state& table) {

@@ -360,6 +360,8 @@ std::string definition_json(const table_definition& definition, name_adjustment 
         former_siblings.push_back(
             value::object({{"oid", each.id}, {"parents", each.parents_kept}}));
     if (!definition.former_siblings.empty()) out.set("former_siblings", std::move(former_siblings));
+    if (!definition.dropped_parents.empty())
+        out.set("dropped_parents", value::array_of(definition.dropped_parents));
     if (definition.repairs_siblings) out.set("repairs_siblings", true);
     if (definition.replaces_rows) out.set("replaces_rows", true);
     if (definition.awaits_siblings) out.set("awaits_siblings", true);

@@ -49,10 +49,11 @@ struct table_definition {
     std::vector<std::int16_t> omitted = {};             // the table's columns that no event has
     // Its former siblings, to which a change of its columns does not apply.
     std::vector<detached_table> former_siblings = {};
-    bool repairs_siblings = false;    // a back-fill of all partitions follows
-    bool awaits_siblings = false;     // it must not be attached before their next definitions
-    bool is_first_partition = false;  // so no definition has shown the root's changes
-    bool replaces_rows = false;       // a key column is new, so a truncate and a back-fill follow
+    std::vector<oid> dropped_parents = {};  // of other tables, if this one has a new parent
+    bool repairs_siblings = false;          // a back-fill of all partitions follows
+    bool awaits_siblings = false;           // it must not be attached before their next definitions
+    bool is_first_partition = false;        // so no definition has shown the root's changes
+    bool replaces_rows = false;  // a key column is new, so a truncate and a back-fill follow
 };
 
 struct definition_input {

@@ -107,6 +107,7 @@ class exact_events {
     bool owe_siblings(const partition_family& family);
     void describe_family(const relation& table, table_definition& next, const change_place& place);
     void describe_former_children(const table_layout& before, table_definition& next);
+    void describe_dropped_parents(table_definition& next);
     void note_parent_names(const table_definition& next);
     void note_redefined(const relation& table, const std::vector<std::string>& columns);
     void adopt(const relation& table, table_definition next, const change_place& place);

@@ -323,6 +323,23 @@ void exact_events::describe_former_children(const table_layout& before, table_de
     }
 }
 
+// A new parent may have the name of another, which a sink must know to be dropped or renamed.
+void exact_events::describe_dropped_parents(table_definition& next) {
+    if (partition_root(next) == nullptr || failure_) return;
+    const auto is_named = [&](const auto& each) { return parent_names_.contains(each.id); };
+    if (std::ranges::all_of(*next.parents, is_named)) return;
+    std::set<oid> known;
+    for (const auto& [name, state] : tables_) {
+        if (!state.layout.schema.empty())
+            known.insert(state.layout.parents.begin(), state.layout.parents.end());
+    }
+    const auto is_known = [&](const auto& each) { return known.contains(each.id); };
+    if (known.empty() || std::ranges::all_of(*next.parents, is_known)) return;
+    auto dropped = find_dropped(*with_.opened.catalogue, {known.begin(), known.end()});
+    if (!dropped) failure_ = dropped.error();
+    next.dropped_parents = std::move(dropped).value_or(std::vector<oid>());
+}
+
 // A sink follows a parent's rename at any partition, so the others must show if it is undone.
 void exact_events::note_parent_names(const table_definition& next) {
     if (partition_root(next) == nullptr) return;
@@ -354,6 +371,7 @@ void exact_events::adopt(const relation& table, table_definition next, const cha
     next.is_collation_ahead = has_collation_ahead(state.definition, next);
     next.replaces_rows = state.layout.owed == owed_repair::truncate_and_back_fill &&
                          replaces_key_column(state.layout, next);
+    describe_dropped_parents(next);
     describe_family(table, next, place);
     describe_former_children(state.layout, next);
     note_parent_names(next);
@@ -388,6 +406,7 @@ void exact_events::adopt(const relation& table, table_definition next, const cha
     state.definition = std::move(next);
     write_definition(table, place, false);
     state.definition.former_siblings.clear();
+    state.definition.dropped_parents.clear();
     state.definition.repairs_siblings = state.definition.is_first_partition = false;
     state.definition.replaces_rows = false;
 }
