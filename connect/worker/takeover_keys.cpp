@@ -115,16 +115,18 @@ std::expected<bool, run_end> takeover_keys::has_written(const kafka::record& own
     bool is_written = false;
     const auto former_key = former_key_in(own.headers);
     // Without keys, the row is identified by its former key, and may be in any partition.
-    std::int64_t row_ms = -1;
-    std::int64_t delete_ms = 0;
+    using record_time = std::pair<std::int64_t, std::int64_t>;  // timestamp and offset
+    std::optional<record_time> last_row;
+    std::optional<record_time> last_delete;
     const auto visit = [&](const kafka::message& stored) {
         const auto headers = stored.headers();
         if (!own.key) {
+            const std::optional time = record_time(stored.timestamp_ms, stored.offset);
             if (std::ranges::count(headers, "__debezium.newkey", &kafka::header::key) > 0)
-                delete_ms = std::max(delete_ms, stored.timestamp_ms);
+                last_delete = std::max(last_delete, time);
             if (former_key && former_key_in(headers) == former_key)
-                row_ms = std::max(row_ms, stored.timestamp_ms);
-            is_written = row_ms >= delete_ms;
+                last_row = std::max(last_row, time);
+            is_written = last_row > last_delete;
         } else if (stored.key && std::ranges::equal(*stored.key, *own.key)) {
             is_written = stored.value.has_value() == own.value.has_value() &&
                          (!former_key || former_key_in(headers));

@@ -1,7 +1,7 @@
 """Goal: a partitioned table of the copy follows its OID through renames, with its views.
 Method: short scenarios (sync_pair.py)."""
 from sync_edits import reset
-from sync_follow import EVENTS, ROWS, THIRD, follow, wait_for_problem
+from sync_follow import EVENTS, ROWS, THIRD, follow, stop_sink, wait_for_problem
 from sync_pair import full_scenario, main, scenario
 from sync_schemas import MIRROR
 
@@ -85,9 +85,51 @@ def basic_gives_a_successor_its_own_table(sync):
 def a_successor_continues_in_the_copy_of_a_dropped_parent(sync):
     sync.both(EVENTS)
     sync.target(TOTAL)
-    sync.start(MIRROR).streaming()
+    sync.start().streaming()
     follow(sync, "drop table events;" + EVENTS + ROWS)
     sync.expect("table total", 19)
+    reset(sync, "copy")
+    follow(sync, "insert into events values (20, 1)")
+    sync.expect("table total", 20)
+    assert not sync.weir.trace("copy")
+
+
+SUCCESSOR = f"""alter table events rename to other;
+    create table events(like other including all) partition by range (day);
+    create table events_0 partition of events {THIRD} insert into events values (20, 20);"""
+
+
+@full_scenario
+def a_parent_without_partitions_is_not_taken_for_dropped(sync):
+    sync.source(EVENTS)
+    sync.start().streaming()
+    sync.source("drop table events_1, events_2")
+    sync.until(lambda: "stays in the target" in sync.weir.log(), "the warning")
+    sync.source(SUCCESSOR + """create table other_4 partition of other default;
+        insert into other values (30, 30)""")
+    sync.equal("events", "other")
+
+
+@full_scenario
+def a_successor_gets_its_partitions_without_an_order(sync):
+    sync.source(EVENTS + ROWS)
+    sync.start(source={"delivery": "at_least_once"}).equal("events")
+    sync.source(SUCCESSOR)
+    sync.equal("events", "other")
+
+
+@full_scenario
+def a_restored_successor_keeps_its_name(sync):
+    sync.source(EVENTS + ROWS)
+    sync.start(MIRROR).streaming()
+    follow(sync, SUCCESSOR, "drop table other")
+    stop_sink(sync)
+    sync.target(f"""drop schema weir cascade; drop table events;
+        {EVENTS.split(";", maxsplit=1)[0]}; create table events_0 partition of events {THIRD}
+        {TOTAL}""")
+    sync.weir.ask("PUT", "/connectors/copy/resume")
+    follow(sync, "insert into events values (21, 21)")
+    sync.expect("table total", 2)
 
 
 @full_scenario

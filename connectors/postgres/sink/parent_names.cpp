@@ -64,18 +64,22 @@ database_result<bool> parent_names::is_attached(const partition& table) {
     return above->size() > table.level && above->back() == table.parent().target(options_);
 }
 
-// After a restore, the table may be the copy of a later parent than the records name.
+// In a replay, the table with the parent's name may be the copy of a later parent.
 database_result<bool> parent_names::has_later_partitions(const definition& now,
-                                                         const target_name& table) {
+                                                         const outline_parent& parent) {
     if (!now.feed.is_replaying) return false;
-    const auto family = tree_.family_of(table.quoted());
+    const auto family = tree_.family_of(parent.target(options_).quoted());
     if (!family) return std::unexpected(family.error());
     std::set<std::string> known;
     for (const auto* each : tables_.all_feeds()) {
         if (!each->outline) continue;
+        const auto parents = each->outline->known_parents();
+        if (!each->has_definition &&
+            std::ranges::count(parents, parent.id, &outline_parent::id) == 0)
+            continue;
         known.insert(each->table->name.quoted());
-        for (const auto& parent : each->outline->known_parents())
-            known.insert(parent.target(options_).quoted());
+        for (const auto& above : parents)
+            known.insert(above.target(options_).quoted());
     }
     return std::ranges::any_of(*family,
                                [&](const auto& each) { return !known.contains(each.quoted()); });
@@ -101,7 +105,6 @@ database_result<std::optional<outline_parent>> parent_names::present_name(
 }
 
 refusal parent_names::rename(const definition& now, const name_change& change) {
-    // The partitions of a dropped predecessor move along.
     const auto tables =
         find(now, [&](const outline_parent& each) { return each.name == change.from.name; });
     if (!tables) return std::unexpected(tables.error());
@@ -110,13 +113,45 @@ refusal parent_names::rename(const definition& now, const name_change& change) {
         refused != "")
         return refused;
     for (const auto& each : *tables) {
-        each.feed->is_placed = false;
-        each.feed->table->is_outdated = true;
+        // The kept partitions of a dropped predecessor move along.
+        if (each.parent().id != change.from.id && each.feed->noted->note.removed.empty()) continue;
         auto done = tables_.redefine(
             *each.feed, with_renamed_parent(each.feed->stored.definition, each.level, change.to));
         if (!done) return std::unexpected(done.error());
     }
+    const auto family = tree_.family_of(names[1].quoted());
+    if (!family) return std::unexpected(family.error());
+    std::set<std::string> below;
+    for (const auto& each : *family)
+        below.insert(each.quoted());
+    for (auto* each : tables_.all_feeds()) {
+        if (!below.contains(each->table->name.quoted())) continue;
+        each->is_placed = false;
+        each->table->is_outdated = true;
+    }
     return "";
+}
+
+database_result<std::optional<target_name>> parent_names::find_misplaced(const table_feed& feed) {
+    if (!options_.alters_tables() || !options_.names_parents()) return std::nullopt;
+    const auto parents = feed.outline->known_parents();
+    if (parents.empty() || parents.front().bound.empty()) return std::nullopt;
+    const auto above = tree_.ancestors_of(feed.table->name, parents.size());
+    if (!above) return std::unexpected(above.error());
+    for (std::size_t level = 0; level < above->size(); ++level) {
+        const auto& actual = (*above)[level];
+        if (actual == parents[level].target(options_)) continue;
+        const auto is_other = [&](const outline_parent& each) {
+            return each.id != parents[level].id && each.target(options_) == actual;
+        };
+        const auto names_it = [&](const table_feed* each) {
+            return each->outline && std::ranges::any_of(each->outline->known_parents(), is_other);
+        };
+        // Otherwise the user has put it there.
+        if (std::ranges::none_of(tables_.all_feeds(), names_it)) break;
+        return level == 0 ? feed.table->name : (*above)[level - 1];
+    }
+    return std::nullopt;
 }
 
 // Displaces the parent of the first of the tables that is attached to it.
@@ -126,7 +161,7 @@ database_result<void> parent_names::displace(const definition& now, const partit
         if (!is_below) return std::unexpected(is_below.error());
         if (!*is_below) continue;
         const auto& parent = each.parent();
-        const auto is_later = has_later_partitions(now, parent.target(options_));
+        const auto is_later = has_later_partitions(now, parent);
         if (!is_later) return std::unexpected(is_later.error());
         if (*is_later) break;
         return as_obstacle(rename(now, {parent, displaced(parent, parent.name)}));
@@ -141,54 +176,62 @@ database_result<void> parent_names::free_name(const definition& now) {
     return rivals ? displace(now, *rivals) : std::unexpected(rivals.error());
 }
 
-database_result<void> parent_names::make_room(const definition& now, const outline_parent& parent) {
-    auto rivals = find(now, [&](const outline_parent& each) {
-        return each.name == parent.name && each.id != parent.id;
-    });
+// `has_table`: the target has the parent under another name.
+database_result<void> parent_names::make_room(const definition& now, const outline_parent& parent,
+                                              bool has_table) {
+    auto rivals = find(now, [&](const outline_parent& each) { return each.name == parent.name; });
     if (!rivals) return std::unexpected(rivals.error());
-    if (rivals->empty()) return {};
-    const auto own = find(now, [&](const outline_parent& each) { return each.id == parent.id; });
-    if (!own) return std::unexpected(own.error());
-    const auto has_name = [&](const partition& each) { return each.parent().name == parent.name; };
-    if (std::ranges::any_of(*own, has_name)) return {};
+    const auto is_own = [&](const partition& each) { return each.parent().id == parent.id; };
+    if (!has_table && std::ranges::any_of(*rivals, is_own)) return {};
     std::erase_if(*rivals, [&](const partition& each) {
-        const auto& noted = *each.feed->noted;
-        const bool is_gone = noted.has_left || noted.note.removed == "dropped" ||
-                             std::ranges::count(now.outline.dropped_parents, each.parent().id) > 0;
-        return own->empty() && is_gone && can_succeed({*each.feed->outline, now.outline}, options_);
+        if (is_own(each) || has_table) return is_own(each);
+        // After a reset, the stored definition is the later one.
+        if (now.feed.is_replaying && !each.feed->has_definition) return true;
+        return std::ranges::count(now.outline.dropped_parents, each.parent().id) > 0 &&
+               can_succeed({*each.feed->outline, now.outline}, options_);
     });
     return displace(now, *rivals);
+}
+
+database_result<parent_names::outcome> parent_names::take_name(const definition& now,
+                                                               const name_change& change) {
+    const auto taken = read_target_table(database_.session(), change.to.target(options_));
+    if (!taken) return std::unexpected(taken.error());
+    const auto is_later = has_later_partitions(now, change.from);
+    if (!is_later) return std::unexpected(is_later.error());
+    const bool has_newer_parent = *taken && (*taken)->is_partitioned && now.feed.is_replaying;
+    if (*is_later || has_newer_parent) return outcome::abandoned;
+    // The name of a parent is from today's catalog, so the table itself may still have it.
+    const bool is_free = !*taken && change.to.name != now.feed.stored.source;
+    const auto refused = is_free ? rename(now, change) : "";
+    if (!refused) return std::unexpected(refused.error());
+    if (is_free && refused->empty()) return outcome::renamed;
+    if (now.outline.is_ordered) return outcome::waits;
+    if (is_free) return obstacle(*refused);
+    if (*taken && !(*taken)->is_table)
+        return obstacle("the source has renamed the partitioned table " + change.from.name.text() +
+                        "; rename or drop " + (*taken)->name.text() + ", which has its new name");
+    return outcome::abandoned;
 }
 
 database_result<void> parent_names::follow(const definition& now, std::string& text,
                                            std::vector<target_name>& abandoned) {
     if (!now.outline.parents || !options_.alters_tables() || !options_.names_parents()) return {};
     for (std::size_t level = 0; level < now.outline.parents->size(); ++level) {
-        auto parent = (*now.outline.parents)[level];
+        const auto parent = (*now.outline.parents)[level];
         // A parent by inheritance is renamed by its own definition.
         if (parent.partitioning.empty()) continue;
-        if (auto done = make_room(now, parent); !done) return done;
         const auto former = present_name(now, parent);
         if (!former) return std::unexpected(former.error());
+        if (auto done = make_room(now, parent, former->has_value()); !done) return done;
         if (!*former) continue;
-        const auto taken = read_target_table(database_.session(), parent.target(options_));
-        if (!taken) return std::unexpected(taken.error());
-        // The name of a parent is from today's catalog, so the table itself may still have it.
-        const bool is_free = !*taken && parent.name != now.feed.stored.source;
-        const auto refused = is_free ? rename(now, {**former, parent}) : "is taken";
-        if (!refused) return std::unexpected(refused.error());
-        if (refused->empty()) continue;
-        const auto is_later =
-            *taken && (*taken)->is_partitioned ? has_later_partitions(now, (*taken)->name) : false;
-        if (!is_later) return std::unexpected(is_later.error());
-        if (*is_later || !now.outline.is_ordered) {
-            if (is_free) return obstacle(*refused);
-            abandoned.push_back((*former)->target(options_));
-            continue;
-        }
-        parent = displaced(**former, parent.name);
-        text = with_renamed_parent(text, level, parent);
-        if (auto done = as_obstacle(rename(now, {**former, parent})); !done) return done;
+        const auto result = take_name(now, {**former, parent});
+        if (!result) return std::unexpected(result.error());
+        if (result == outcome::abandoned) abandoned.push_back((*former)->target(options_));
+        if (result != outcome::waits) continue;
+        const auto aside = displaced(**former, parent.name);
+        text = with_renamed_parent(text, level, aside);
+        if (auto done = as_obstacle(rename(now, {**former, aside})); !done) return done;
     }
     return {};
 }

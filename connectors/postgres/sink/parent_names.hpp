@@ -33,6 +33,8 @@ class parent_names {
     database_result<void> free_name(const definition& now);
     // Gives the feed's displaced parents their names, if these are free.
     refusal restore(table_feed& feed);
+    // The feed's table or the parent of it that is attached to the copy of another parent.
+    database_result<std::optional<target_name>> find_misplaced(const table_feed& feed);
     // For the displaced tables that have no partition left.
     refusal drop_displaced();
 
@@ -44,6 +46,7 @@ class parent_names {
     };
     using partitions = std::vector<partition>;
     using parent_filter = std::function<bool(const outline_parent&)>;
+    enum class outcome : std::uint8_t { renamed, waits, abandoned };
     struct name_change {
         outline_parent from;
         outline_parent to;
@@ -51,10 +54,12 @@ class parent_names {
 
     database_result<partitions> find(const definition& now, const parent_filter& matches);
     database_result<bool> is_attached(const partition& table);
-    database_result<bool> has_later_partitions(const definition& now, const target_name& table);
+    database_result<bool> has_later_partitions(const definition& now, const outline_parent& parent);
     database_result<std::optional<outline_parent>> present_name(const definition& now,
                                                                 const outline_parent& parent);
-    database_result<void> make_room(const definition& now, const outline_parent& parent);
+    database_result<void> make_room(const definition& now, const outline_parent& parent,
+                                    bool has_table);
+    database_result<outcome> take_name(const definition& now, const name_change& change);
     database_result<void> displace(const definition& now, const partitions& tables);
     refusal rename(const definition& now, const name_change& change);
 

@@ -426,8 +426,18 @@ database_result<bool> schema_follower::make_way(sink_table& table,
     return refused->empty();
 }
 
+refusal schema_follower::leave_other_parent(table_feed& feed) {
+    const auto child = parents_.find_misplaced(feed);
+    if (!child) return std::unexpected(child.error());
+    if (!*child) return "";
+    if (auto done = tables_.refresh(*feed.table); !done) return std::unexpected(done.error());
+    feed.table->is_outdated = true;
+    return constraints_.without_keys_to(feed, [&] { return tree_.detach(**child); });
+}
+
 refusal schema_follower::place(table_feed& feed, bool is_at_cut) {
-    const auto waits = is_at_cut ? parents_.restore(feed) : "";
+    auto waits = is_at_cut ? parents_.restore(feed) : "";
+    if (waits == "") waits = leave_other_parent(feed);
     if (waits != "") return waits;
     const auto outline = as_configured(*feed.outline, options_, feed.stored.topic);
     const auto placed = tree_.place(feed.table->name, outline, is_at_cut);

@@ -329,10 +329,8 @@ void exact_events::describe_dropped_parents(table_definition& next) {
     const auto is_named = [&](const auto& each) { return parent_names_.contains(each.id); };
     if (std::ranges::all_of(*next.parents, is_named)) return;
     std::set<oid> known;
-    for (const auto& [name, state] : tables_) {
-        if (!state.layout.schema.empty())
-            known.insert(state.layout.parents.begin(), state.layout.parents.end());
-    }
+    for (const auto& [name, state] : tables_)
+        known.insert(state.layout.parents.begin(), state.layout.parents.end());
     const auto is_known = [&](const auto& each) { return known.contains(each.id); };
     if (known.empty() || std::ranges::all_of(*next.parents, is_known)) return;
     auto dropped = find_dropped(*with_.opened.catalogue, {known.begin(), known.end()});
