@@ -161,12 +161,14 @@ database_result<std::vector<typed_column>> resolve_columns(sql_session& on,
                                                            const std::string& attributes) {
     const auto found =
         on.query("WITH RECURSIVE own AS (" + attributes +
-                 "), down AS (SELECT attnum, atttypid AS id, false AS is_array FROM own UNION ALL "
+                 "), down AS (SELECT attnum, atttypid AS id, false AS is_array, atttypmod AS "
+                 "modifier FROM own UNION ALL "
                  "SELECT attnum, CASE typtype WHEN 'd' THEN typbasetype ELSE typelem END, "
-                 "is_array OR typtype <> 'd' FROM down JOIN pg_type t ON t.oid = id "
+                 "is_array OR typtype <> 'd', greatest(modifier, typtypmod) FROM down JOIN pg_type "
+                 "t ON t.oid = id "
                  "WHERE typtype = 'd' OR typcategory = 'A') "
                  "SELECT attname, format_type(atttypid, atttypmod) AS type, typname, typcategory, "
-                 "is_array, " +
+                 "is_array, format_type(id, modifier) AS base, " +
                  attributes_of_type() +
                  " AS attributes "
                  "FROM down JOIN own USING (attnum) JOIN pg_type t ON t.oid = id "
@@ -179,7 +181,8 @@ database_result<std::vector<typed_column>> resolve_columns(sql_session& on,
                        .element = row.string("typname"),
                        .category = row.letter("typcategory", 'X'),
                        .is_array = row.is_true("is_array"),
-                       .attributes = row.string("attributes")});
+                       .attributes = row.string("attributes"),
+                       .base_type = row.string("base") + (row.is_true("is_array") ? "[]" : "")});
     }
     return out;
 }

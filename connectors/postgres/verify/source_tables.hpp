@@ -25,6 +25,7 @@ struct typed_column {
     std::string shown = {};
     std::string field = {};       // its name in the records; empty: what the source makes of `name`
     std::string attributes = {};  // see attributes_of_type
+    std::string base_type = {};   // `type` with domains resolved
 };
 
 struct sourced_table {

@@ -46,8 +46,11 @@ void plan_column(const typed_column& column, bool is_in_key, const copied_table&
         column.field.empty() ? adjusted_name(column.name, events.field_names) : column.field;
     if (copy.folds_names) name = base::lower(name);
     const auto* target = column_in(copy.columns, name);
-    plan.may_be_late |= target == nullptr || (!column.is_hidden && target->type != column.type &&
-                                              events.format == event_format::exact);
+    // A sink replaces a domain that the target lacks by its base type.
+    const bool has_type =
+        target != nullptr && (target->type == column.type || target->type == column.base_type);
+    plan.may_be_late |= target == nullptr ||
+                        (!has_type && !column.is_hidden && events.format == event_format::exact);
     if (target == nullptr) return plan.absent.push_back(name);
     if (column.is_hidden) plan.omissions.push_back("a column rule changes " + column.name);
     if (!column.field.empty() && column.field != column.name)
