@@ -40,6 +40,35 @@ std::optional<std::string_view> former_key_in(std::span<const kafka::header> hea
     return base::as_text(*found->value);
 }
 
+// Finds whether the last key change in a topic without keys has its new row. The two records may be
+// in different partitions.
+class keyless_move {
+  public:
+    void add(const kafka::message& stored, std::optional<std::string_view> former_key) {
+        const auto headers = stored.headers();
+        const place now = {stored.timestamp_ms, stored.partition, stored.offset};
+        if (std::ranges::count(headers, "__debezium.newkey", &kafka::header::key) > 0)
+            delete_ = std::max(delete_, now);
+        if (former_key && former_key_in(headers) == former_key) row_ = std::max(row_, now);
+    }
+
+    bool is_complete() const {
+        if (row_.offset < 0) return false;
+        if (row_.partition == delete_.partition) return row_.offset > delete_.offset;
+        return row_.timestamp_ms >= delete_.timestamp_ms;
+    }
+
+  private:
+    struct place {
+        std::int64_t timestamp_ms = -1;
+        std::int32_t partition = -1;
+        std::int64_t offset = -1;
+        auto operator<=>(const place&) const = default;
+    };
+    place delete_;
+    place row_;
+};
+
 std::expected<std::vector<kafka::topic_info>, run_end> connect_and_list(cut_input& cluster) {
     if (auto connected = cluster.connect(); !connected) return std::unexpected(connected.error());
     auto topics = cluster.list_topics();
@@ -114,19 +143,12 @@ std::expected<bool, run_end> takeover_keys::has_written(const kafka::record& own
     if (topic == topics->end()) return false;
     bool is_written = false;
     const auto former_key = former_key_in(own.headers);
-    // Without keys, the row is identified by its former key, and may be in any partition.
-    using record_time = std::pair<std::int64_t, std::int64_t>;  // timestamp and offset
-    std::optional<record_time> last_row;
-    std::optional<record_time> last_delete;
+    keyless_move move;
     const auto visit = [&](const kafka::message& stored) {
         const auto headers = stored.headers();
         if (!own.key) {
-            const std::optional time = record_time(stored.timestamp_ms, stored.offset);
-            if (std::ranges::count(headers, "__debezium.newkey", &kafka::header::key) > 0)
-                last_delete = std::max(last_delete, time);
-            if (former_key && former_key_in(headers) == former_key)
-                last_row = std::max(last_row, time);
-            is_written = last_row > last_delete;
+            move.add(stored, former_key);
+            is_written = move.is_complete();
         } else if (stored.key && std::ranges::equal(*stored.key, *own.key)) {
             is_written = stored.value.has_value() == own.value.has_value() &&
                          (!former_key || former_key_in(headers));
