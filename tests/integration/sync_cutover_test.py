@@ -109,6 +109,15 @@ def null_becomes_only_a_default_that_debezium_has(sync):
 
 
 @full_scenario
+def a_default_of_null_is_no_default(sync):
+    sync.both("create domain u as bigint; create table t(id int primary key)")
+    sync.start({"schema.evolution": "mirror"}).streaming()
+    sync.apply("t", """alter table t add a u default null, add b varchar(5) default null,
+        add c numeric(5, 2)[] default null; insert into t values (1)""")
+    sync.verb("cutover", 0)
+
+
+@full_scenario
 def keys_can_keep_clear_values(sync):
     sync.source("create table t(mail text primary key); insert into t values ('ann'), ('bob')")
     sync.start(source={**DEBEZIUM, "column.mask.with.4.chars": "public.t.mail",

@@ -30,6 +30,7 @@ LEFT JOIN pg_attrdef d ON adrelid = attrelid AND adnum = attnum, LATERAL (VALUES
     WHEN attidentity <> '' OR pg_get_expr(adbin, 0) = format('nextval(%L::regclass)',
       pg_get_serial_sequence(coalesce(pg_partition_root(attrelid), attrelid::regclass)::text,
         attname)) THEN 'a sequence'
+    WHEN pg_get_expr(adbin, 0) ~ '^\(*NULL::[][a-z0-9_ .,:"()]+$' THEN 'none'
     ELSE coalesce(pg_get_expr(adbin, 0), pg_get_expr(typdefaultbin, 0), 'none') END),
   ('collation', coalesce((SELECT collname || CASE WHEN collisdeterministic THEN ''
     ELSE ' (nondeterministic)' END FROM pg_collation WHERE oid = attcollation), 'default')),
@@ -242,7 +243,8 @@ class schema_comparison {
             const auto copy = stored.find({name, each.string("kind")});
             if (copy == stored.end() || copy->second->text("sql") == each.text("sql")) continue;
             std::string text = "the target's " + table.text();
-            text += each.text("kind") == "type" ? " differs in the " : " lacks the ";
+            text += each.text("kind") == "type" || each.text("sql") == "none" ? " differs in the "
+                                                                              : " lacks the ";
             text += each.string("kind") + " of " + name + ": the source has ";
             text += each.string("sql") + ", and the target " + copy->second->string("sql");
             if (each.text("kind") == "primary key")
