@@ -1,7 +1,9 @@
 """Goal: a partitioned table of the copy follows its OID through renames, with its views.
 Method: short scenarios (sync_pair.py)."""
+import re
+
 from sync_edits import reset
-from sync_follow import EVENTS, ROWS, THIRD, follow, stop_sink, wait_for_problem
+from sync_follow import EVENTS, ROWS, THIRD, follow, in_one_backlog, stop_sink, wait_for_problem
 from sync_pair import full_scenario, main, scenario
 from sync_schemas import MIRROR
 
@@ -59,26 +61,76 @@ def parents_exchange_their_names(sync):
     sync.expect_same(COLUMNS)
 
 
-def a_successor_gets_its_own_table(sync, mode):
+def a_successor_gets_its_own_table(sync, mode, is_stopped=False, source=None):
     sync.both(EVENTS + TOTAL + "alter table events add n numeric(12, 4) check (n > 0)")
     sync.source(ROWS + "update events set n = 1.2345")
-    sync.start({**MIRROR, "schema.evolution": mode}).streaming()
-    follow(sync, f"""alter table events rename to other;
-        create table events(id int, day int, n numeric(10, 2), primary key (id, day))
+    sync.start({**MIRROR, "schema.evolution": mode}, source).equal("events")
+    replace = f"""alter table events rename to other;
+        create table events(id int, day int, v text, n numeric(10, 2), primary key (id, day))
             partition by range (day);
-        create table events_3 partition of events {THIRD} insert into events values (1, 20, -1)""",
-           "alter table events rename to failed; alter table other rename to events")
+        create table events_3 partition of events {THIRD}
+        insert into events values (1, 20, 'last', -1)"""
+    if is_stopped:
+        in_one_backlog(sync, "events_3", replace)
+    follow(sync, "select" if is_stopped else replace)
+    sync.expect("table total", 19)
+
+
+def a_successor_is_withdrawn(sync, mode):
+    a_successor_gets_its_own_table(sync, mode)
+    follow(sync, "alter table events rename to failed; alter table other rename to events")
     sync.expect("table total", 19)
 
 
 @full_scenario
 def full_gives_a_successor_its_own_table(sync):
-    a_successor_gets_its_own_table(sync, "full")
+    a_successor_is_withdrawn(sync, "full")
+
+
+@full_scenario
+def a_successor_gets_its_own_table_in_a_backlog(sync):
+    a_successor_gets_its_own_table(sync, "mirror", is_stopped=True)
+
+
+@full_scenario
+def a_successor_gets_its_own_table_without_an_order(sync):
+    a_successor_gets_its_own_table(sync, "full", source={"delivery": "at_least_once"})
+
+
+@full_scenario
+def a_parent_that_is_left_without_an_order_is_a_problem(sync):
+    sync.source(EVENTS + ROWS)
+    sync.target("create table other(id int, day int, v text) partition by range (day)")
+    sync.start(source={"delivery": "at_least_once"}).equal("events")
+    sync.source("alter table events rename to other")
+    sync.target(re.search("DROP TABLE .*?;", sync.problem("whose copy is now empty"))[0])
+    follow(sync, "update other set v = 'x'")
+
+
+@full_scenario
+def a_parent_is_renamed_in_a_backlog_beside_a_partition_of_the_user(sync):
+    sync.both(EVENTS + TOTAL)
+    sync.target("create table own partition of events for values from (90) to (99)")
+    sync.start(MIRROR).streaming()
+    in_one_backlog(sync, "log_3", f"""alter table events rename to log;
+        create table log_3 partition of log {THIRD} insert into log values (20, 20, 'last')""")
+    sync.expect("table total", 1)
+    sync.streaming()
+
+
+@full_scenario
+def an_ordinary_table_takes_its_name_back(sync):
+    sync.source("create table t(id int primary key); insert into t values (1)")
+    sync.start(MIRROR).streaming()
+    follow(sync, """alter table t rename to p; create table t(like p) partition by range (id);
+        alter table t attach partition p default""",
+           "alter table t rename to u; create table t(like p including all); insert into t table u")
+    assert not sync.weir.trace("copy")
 
 
 @full_scenario
 def basic_gives_a_successor_its_own_table(sync):
-    a_successor_gets_its_own_table(sync, "basic")
+    a_successor_is_withdrawn(sync, "basic")
 
 
 @full_scenario
@@ -107,14 +159,6 @@ def a_parent_without_partitions_is_not_taken_for_dropped(sync):
     sync.until(lambda: "stays in the target" in sync.weir.log(), "the warning")
     sync.source(SUCCESSOR + """create table other_4 partition of other default;
         insert into other values (30, 30)""")
-    sync.equal("events", "other")
-
-
-@full_scenario
-def a_successor_gets_its_partitions_without_an_order(sync):
-    sync.source(EVENTS + ROWS)
-    sync.start(source={"delivery": "at_least_once"}).equal("events")
-    sync.source(SUCCESSOR)
     sync.equal("events", "other")
 
 

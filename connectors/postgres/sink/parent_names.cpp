@@ -64,10 +64,20 @@ database_result<bool> parent_names::is_attached(const partition& table) {
     return above->size() > table.level && above->back() == table.parent().target(options_);
 }
 
+// Whether the target may be newer than the parent's definitions, as after a reset or a restore. A
+// new partition in a backlog is replayed too, but its siblings are not.
+bool parent_names::is_replayed(const definition& now, const outline_parent& parent) {
+    return now.feed.is_replaying && std::ranges::all_of(tables_.all_feeds(), [&](const auto* each) {
+               return !each->outline || each->noted == nullptr || each->noted->began_empty ||
+                      std::ranges::count(each->outline->known_parents(), parent.id,
+                                         &outline_parent::id) == 0;
+           });
+}
+
 // In a replay, the table with the parent's name may be the copy of a later parent.
 database_result<bool> parent_names::has_later_partitions(const definition& now,
                                                          const outline_parent& parent) {
-    if (!now.feed.is_replaying) return false;
+    if (!is_replayed(now, parent)) return false;
     const auto family = tree_.family_of(parent.target(options_).quoted());
     if (!family) return std::unexpected(family.error());
     std::set<std::string> known;
@@ -149,7 +159,18 @@ database_result<std::optional<target_name>> parent_names::find_misplaced(const t
         };
         // Otherwise the user has put it there.
         if (std::ranges::none_of(tables_.all_feeds(), names_it)) break;
-        return level == 0 ? feed.table->name : (*above)[level - 1];
+        if (level == 0) return feed.table->name;
+        const auto is_link = [&](const outline_parent& child, const outline_parent& parent) {
+            return child.id == parents[level - 1].id && parent.target(options_) == actual;
+        };
+        // This definition may be the outdated one, of a table that is no longer captured.
+        const auto has_link = [&](const table_feed* each) {
+            if (!each->outline) return false;
+            const auto chain = each->outline->known_parents();
+            return std::ranges::adjacent_find(chain, is_link) != chain.end();
+        };
+        if (std::ranges::any_of(tables_.all_feeds(), has_link)) break;
+        return (*above)[level - 1];
     }
     return std::nullopt;
 }
@@ -186,7 +207,7 @@ database_result<void> parent_names::make_room(const definition& now, const outli
     std::erase_if(*rivals, [&](const partition& each) {
         if (is_own(each) || has_table) return is_own(each);
         // After a reset, the stored definition is the later one.
-        if (now.feed.is_replaying && !each.feed->has_definition) return true;
+        if (each.feed->noted->began_empty && !each.feed->has_definition) return true;
         return std::ranges::count(now.outline.dropped_parents, each.parent().id) > 0 &&
                can_succeed({*each.feed->outline, now.outline}, options_);
     });
@@ -199,7 +220,8 @@ database_result<parent_names::outcome> parent_names::take_name(const definition&
     if (!taken) return std::unexpected(taken.error());
     const auto is_later = has_later_partitions(now, change.from);
     if (!is_later) return std::unexpected(is_later.error());
-    const bool has_newer_parent = *taken && (*taken)->is_partitioned && now.feed.is_replaying;
+    const bool has_newer_parent =
+        *taken && (*taken)->is_partitioned && is_replayed(now, change.from);
     if (*is_later || has_newer_parent) return outcome::abandoned;
     // The name of a parent is from today's catalog, so the table itself may still have it.
     const bool is_free = !*taken && change.to.name != now.feed.stored.source;
@@ -214,8 +236,7 @@ database_result<parent_names::outcome> parent_names::take_name(const definition&
     return outcome::abandoned;
 }
 
-database_result<void> parent_names::follow(const definition& now, std::string& text,
-                                           std::vector<target_name>& abandoned) {
+database_result<void> parent_names::follow(const definition& now, std::string& text) {
     if (!now.outline.parents || !options_.alters_tables() || !options_.names_parents()) return {};
     for (std::size_t level = 0; level < now.outline.parents->size(); ++level) {
         const auto parent = (*now.outline.parents)[level];
@@ -227,7 +248,7 @@ database_result<void> parent_names::follow(const definition& now, std::string& t
         if (!*former) continue;
         const auto result = take_name(now, {**former, parent});
         if (!result) return std::unexpected(result.error());
-        if (result == outcome::abandoned) abandoned.push_back((*former)->target(options_));
+        if (result == outcome::abandoned) abandoned_.push_back(**former);
         if (result != outcome::waits) continue;
         const auto aside = displaced(**former, parent.name);
         text = with_renamed_parent(text, level, aside);
@@ -257,8 +278,26 @@ refusal parent_names::restore(table_feed& feed) {
     return "";
 }
 
+refusal parent_names::displace_abandoned() {
+    for (const auto& parent : std::exchange(abandoned_, {})) {
+        const auto name = parent.target(options_);
+        if (parent.wanted_name || tables_.is_parent(name)) continue;
+        const auto table = read_target_table(database_.session(), name);
+        if (!table) return std::unexpected(table.error());
+        const auto has_leaves =
+            *table && (*table)->is_partitioned ? tree_.has_leaves(**table) : true;
+        if (!has_leaves) return std::unexpected(has_leaves.error());
+        if (*has_leaves) continue;
+        auto refused =
+            rename_table(database_, {name, displaced(parent, {}).target(options_)}, host_);
+        if (refused != "") return refused;
+    }
+    return "";
+}
+
 refusal parent_names::drop_displaced() {
     if (!options_.alters_tables()) return "";
+    if (auto refused = displace_abandoned(); refused != "") return refused;
     const auto found = database_.session().query_prepared(
         "SELECT nspname, relname FROM pg_partitioned_table JOIN pg_class c ON c.oid = partrelid "
         "JOIN pg_namespace n ON n.oid = relnamespace WHERE strpos(relname, $1) > 0 AND "

@@ -25,10 +25,8 @@ class parent_names {
         std::string_view server;  // as in table_outline
     };
     // Call it before the feed gets the new outline. Where a parent must wait for its name, `text`
-    // gets the name that the parent has meanwhile. If a newer target has a parent under both names,
-    // the former one is added to `abandoned`.
-    database_result<void> follow(const definition& now, std::string& text,
-                                 std::vector<target_name>& abandoned);
+    // gets the name that the parent has meanwhile.
+    database_result<void> follow(const definition& now, std::string& text);
     // Displaces the parent whose name the defined table has taken.
     database_result<void> free_name(const definition& now);
     // Gives the feed's displaced parents their names, if these are free.
@@ -54,6 +52,7 @@ class parent_names {
 
     database_result<partitions> find(const definition& now, const parent_filter& matches);
     database_result<bool> is_attached(const partition& table);
+    bool is_replayed(const definition& now, const outline_parent& parent);
     database_result<bool> has_later_partitions(const definition& now, const outline_parent& parent);
     database_result<std::optional<outline_parent>> present_name(const definition& now,
                                                                 const outline_parent& parent);
@@ -61,6 +60,7 @@ class parent_names {
                                     bool has_table);
     database_result<outcome> take_name(const definition& now, const name_change& change);
     database_result<void> displace(const definition& now, const partitions& tables);
+    refusal displace_abandoned();
     refusal rename(const definition& now, const name_change& change);
 
     target_database& database_;
@@ -68,6 +68,7 @@ class parent_names {
     const sink_options& options_;
     sdk::host host_;
     table_tree tree_;
+    std::vector<outline_parent> abandoned_;  // their partitions move to a table of the new name
 };
 
 }  // namespace weir::connectors::postgres

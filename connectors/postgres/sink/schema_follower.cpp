@@ -144,8 +144,7 @@ database_result<void> schema_follower::define(table_feed& feed, const weir_recor
 database_result<void> schema_follower::follow_parents(const table_feed& feed,
                                                       table_outline& outline, std::string& text) {
     const auto received = text;
-    if (auto done = parents_.follow({feed, outline, outline.server}, text, dropped_parents_); !done)
-        return done;
+    if (auto done = parents_.follow({feed, outline, outline.server}, text); !done) return done;
     // The definition of a table that is gone has no parents, but its copy is still below them.
     if (!outline.parents && feed.outline && feed.outline->id == outline.id &&
         !feed.outline->known_parents().empty())
@@ -426,10 +425,12 @@ database_result<bool> schema_follower::make_way(sink_table& table,
     return refused->empty();
 }
 
-refusal schema_follower::leave_other_parent(table_feed& feed) {
+refusal schema_follower::leave_other_parent(table_feed& feed, bool is_at_cut) {
     const auto child = parents_.find_misplaced(feed);
     if (!child) return std::unexpected(child.error());
     if (!*child) return "";
+    // In a replay, a later definition may agree with the target.
+    if (!is_at_cut) return "it is below another parent";
     if (auto done = tables_.refresh(*feed.table); !done) return std::unexpected(done.error());
     feed.table->is_outdated = true;
     return constraints_.without_keys_to(feed, [&] { return tree_.detach(**child); });
@@ -437,7 +438,7 @@ refusal schema_follower::leave_other_parent(table_feed& feed) {
 
 refusal schema_follower::place(table_feed& feed, bool is_at_cut) {
     auto waits = is_at_cut ? parents_.restore(feed) : "";
-    if (waits == "") waits = leave_other_parent(feed);
+    if (waits == "") waits = leave_other_parent(feed, is_at_cut);
     if (waits != "") return waits;
     const auto outline = as_configured(*feed.outline, options_, feed.stored.topic);
     const auto placed = tree_.place(feed.table->name, outline, is_at_cut);

@@ -44,6 +44,15 @@ bool table_set::is_shared(const table_feed& feed) const {
     });
 }
 
+bool table_set::is_parent(const target_name& name) {
+    return std::ranges::any_of(all_feeds(), [&](const table_feed* each) {
+        return each->outline &&
+               std::ranges::any_of(each->outline->known_parents(), [&](const auto& above) {
+                   return above.target(options_) == name;
+               });
+    });
+}
+
 database_result<std::string> table_set::shard_of(const table_feed& feed) const {
     if (!database_.has_notes() || !feed.noted->is_copy) return "";
     return find_shard(database_.session(), options_, feed.noted->stored,
@@ -219,6 +228,9 @@ database_result<void> table_set::refuse_loop(const table_feed& feed, const weir_
 // Nothing unless the outline is of a partition whose parent is partitioned in the target too.
 database_result<std::optional<target_table>> table_set::parent_for(const table_outline& outline) {
     if (outline.bound.empty() || (outline.awaits_siblings && options_.follows_columns()))
+        return std::nullopt;
+    // Without an order, the table of that name may still be the copy of another parent.
+    if (outline.is_first_partition && !outline.is_ordered && options_.alters_tables())
         return std::nullopt;
     const auto name = options_.target_of({"", outline.parent.schema, outline.parent.table});
     auto found = read_target_table(database_.session(), name);
@@ -649,6 +661,8 @@ database_result<void> table_set::truncate(table_feed& feed, const weir_record& r
     if (is_reload) notes_.set(noted, &table_note::follows_truncate);
     if (options_.truncates && !noted.note.has_several_writers) notes_.mend(noted);
     if (!table.writer) return {};
+    // The definition that follows takes the name from a parent, whose rows are not this topic's.
+    if (!feed.outline && table.writer->table().is_partitioned && is_parent(table.name)) return {};
     if (options_.truncates && noted.note.has_several_writers && noted.note.is_written) {
         notes_.set(noted, &table_note::has_skipped_reload);
         return {};

@@ -79,6 +79,8 @@ class table_set {
     database_result<void> find_note(table_feed& feed);
     // Whether other source tables also write to the feed's table.
     bool is_shared(const table_feed& feed) const;
+    // Whether a stored definition has a parent of this name.
+    bool is_parent(const target_name& name);
     // Is called with a violated constraint; see writer_options::make_way.
     using violation_handler =
         std::function<database_result<bool>(sink_table&, const database_error&)>;
