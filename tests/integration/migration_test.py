@@ -166,7 +166,7 @@ def stop_within_a_key_change(options="", has_keys=True):
         def expected(count):
             if has_keys:
                 return [(2, "r"), (1, "d"), (1, None), (2, "c"), (3, "c")]
-            return [(None, each) for each in "rd"] + [(None, None)] * (count > 1) + [(None, "c")] * 2
+            return [(None, each) for each in ["r", "d", *[None] * (count > 1), "c", "c"]]
         with Worker("".join(capture(database, f"s{count}", last, lsn_proc=last, txId=transaction)
                             + options for count in (1, 2, 3)), broker.address):
             for count in (1, 2, 3):
@@ -178,7 +178,8 @@ def stop_within_an_exact_key_change():
 
 
 def stop_within_a_key_change_without_keys():
-    stop_within_a_key_change('smt = [{ type = "io.confluent.connect.transforms.Drop$Key" }]\n', has_keys=False)
+    stop_within_a_key_change('smt = [{ type = "io.confluent.connect.transforms.Drop$Key" }]\n',
+                             has_keys=False)
 
 
 def transaction_metadata_continues():

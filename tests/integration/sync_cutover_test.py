@@ -110,9 +110,9 @@ def null_becomes_only_a_default_that_debezium_has(sync):
 
 @full_scenario
 def a_default_of_null_is_no_default(sync):
-    sync.both("create domain u as bigint; create table t(id int primary key)")
+    sync.both('create domain "U" as bigint; create table t(id int primary key)')
     sync.start({"schema.evolution": "mirror"}).streaming()
-    sync.apply("t", """alter table t add a u default null, add b varchar(5) default null,
+    sync.apply("t", """alter table t add a "U" default null, add b varchar(5) default null,
         add c numeric(5, 2)[] default null; insert into t values (1)""")
     sync.verb("cutover", 0)
 

@@ -119,6 +119,34 @@ def a_parent_is_renamed_in_a_backlog_beside_a_partition_of_the_user(sync):
 
 
 @full_scenario
+def a_moved_subtree_follows_at_its_next_partition(sync):
+    sync.source(EVENTS + f"""create table other(like events including all) partition by range (day);
+        create table other_1 partition of other for values from (0) to (10);
+        create table events_3 partition of events {THIRD[:-1]} partition by list (id);
+        create table events_4 partition of events_3 for values in (1)""")
+    sync.start().streaming()
+    sync.source("drop table events_4")
+    sync.until(lambda: "stays in the target" in sync.weir.log(), "the warning")
+    sync.source(f"""alter table events detach partition events_3;
+        alter table other attach partition events_3 {THIRD}
+        create table events_5 partition of events_3 for values in (2);
+        insert into other values (2, 20)""")
+    sync.equal("other", "events")
+
+
+@full_scenario
+def the_root_replaces_the_rows_of_its_partitions(sync):
+    sync.source(EVENTS + ROWS)
+    sync.start().streaming()
+    sync.weir.ask("PUT", "/connectors/shop/stop")
+    sync.source("delete from events where id > 1")
+    sync.reload(sync.components(source={"publish.via.partition.root": True}))
+    reset(sync, "shop")
+    sync.weir.ask("PUT", "/connectors/shop/resume")
+    sync.equal("events")
+
+
+@full_scenario
 def an_ordinary_table_takes_its_name_back(sync):
     sync.source("create table t(id int primary key); insert into t values (1)")
     sync.start(MIRROR).streaming()

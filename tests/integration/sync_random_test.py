@@ -93,7 +93,7 @@ class Copy:
         return [each for each in listed if re.search(rf"\b{self.name}\b", each)]
 
     def report(self, verdict):
-        changes = re.findall(rf"sink\.{self.name}-0: changed the target: (.*)", self.sync.weir.log())
+        changes = re.findall(rf"\.{self.name}-0: changed the target: (.*)", self.sync.weir.log())
         return "\n    ".join([f"{self.name} ({self.kind}, seed {SEED}): {verdict}", *self.history,
                               *("target: " + each for each in changes[-40:])])
 

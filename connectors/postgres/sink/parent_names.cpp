@@ -165,7 +165,8 @@ database_result<std::optional<target_name>> parent_names::find_misplaced(const t
         };
         // This definition may be the outdated one, of a table that is no longer captured.
         const auto has_link = [&](const table_feed* each) {
-            if (!each->outline) return false;
+            if (!each->outline || (each->noted != nullptr && !each->noted->note.removed.empty()))
+                return false;
             const auto chain = each->outline->known_parents();
             return std::ranges::adjacent_find(chain, is_link) != chain.end();
         };
@@ -191,6 +192,7 @@ database_result<void> parent_names::displace(const definition& now, const partit
 }
 
 database_result<void> parent_names::free_name(const definition& now) {
+    if (auto done = as_obstacle(displace_abandoned()); !done) return done;
     const auto rivals = find(now, [&](const outline_parent& each) {
         return each.name == now.feed.stored.source && each.id != now.outline.id;
     });
@@ -207,7 +209,8 @@ database_result<void> parent_names::make_room(const definition& now, const outli
     std::erase_if(*rivals, [&](const partition& each) {
         if (is_own(each) || has_table) return is_own(each);
         // After a reset, the stored definition is the later one.
-        if (each.feed->noted->began_empty && !each.feed->has_definition) return true;
+        if (each.feed->noted->began_empty && !each.feed->has_definition)
+            return !has_other_types(*each.feed->outline, now.outline);
         return std::ranges::count(now.outline.dropped_parents, each.parent().id) > 0 &&
                can_succeed({*each.feed->outline, now.outline}, options_);
     });
@@ -279,18 +282,21 @@ refusal parent_names::restore(table_feed& feed) {
 }
 
 refusal parent_names::displace_abandoned() {
-    for (const auto& parent : std::exchange(abandoned_, {})) {
+    for (; !abandoned_.empty(); abandoned_.pop_back()) {
+        auto parent = abandoned_.back();
         const auto name = parent.target(options_);
-        if (parent.wanted_name || tables_.is_parent(name)) continue;
+        if (tables_.is_parent(name)) continue;
         const auto table = read_target_table(database_.session(), name);
         if (!table) return std::unexpected(table.error());
         const auto has_leaves =
             *table && (*table)->is_partitioned ? tree_.has_leaves(**table) : true;
         if (!has_leaves) return std::unexpected(has_leaves.error());
         if (*has_leaves) continue;
-        auto refused =
-            rename_table(database_, {name, displaced(parent, {}).target(options_)}, host_);
-        if (refused != "") return refused;
+        // Not named after the source's OID, because the parent's copy is now another table.
+        parent.name.table = std::string(displaced_prefix) + "copy_" + std::to_string((*table)->id);
+        if (auto refused = rename_table(database_, {name, parent.target(options_)}, host_);
+            refused != "")
+            return refused;
     }
     return "";
 }
@@ -307,7 +313,11 @@ refusal parent_names::drop_displaced() {
     for (const auto& row : *found) {
         const target_name name = {row.string("nspname"), row.string("relname")};
         const auto is_own = [&](const table_feed* each) {
-            return each->table->name.schema == name.schema;
+            const auto is_near = [&](const auto& above) {
+                return above.target(options_).schema == name.schema;
+            };
+            return each->table->name.schema == name.schema ||
+                   (each->outline && std::ranges::any_of(each->outline->known_parents(), is_near));
         };
         if (std::ranges::none_of(tables_.all_feeds(), is_own)) continue;
         const auto table = read_target_table(database_.session(), name);

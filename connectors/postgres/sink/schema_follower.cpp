@@ -425,23 +425,30 @@ database_result<bool> schema_follower::make_way(sink_table& table,
     return refused->empty();
 }
 
-refusal schema_follower::leave_other_parent(table_feed& feed, bool is_at_cut) {
+database_result<table_tree::placement> schema_follower::attach(table_feed& feed,
+                                                               const table_outline& outline,
+                                                               bool is_at_cut) {
+    auto placed = tree_.place(feed.table->name, outline, is_at_cut);
+    if (!placed) return placed;
     const auto child = parents_.find_misplaced(feed);
     if (!child) return std::unexpected(child.error());
-    if (!*child) return "";
+    if (!*child) return placed;
     // In a replay, a later definition may agree with the target.
-    if (!is_at_cut) return "it is below another parent";
+    if (!is_at_cut)
+        return table_tree::placement{.obstacle = "it is below another parent",
+                                     .has_changed = placed->has_changed};
     if (auto done = tables_.refresh(*feed.table); !done) return std::unexpected(done.error());
     feed.table->is_outdated = true;
-    return constraints_.without_keys_to(feed, [&] { return tree_.detach(**child); });
+    const auto refused = constraints_.without_keys_to(feed, [&] { return tree_.detach(**child); });
+    if (!refused) return std::unexpected(refused.error());
+    if (!refused->empty()) return table_tree::placement{.obstacle = *refused};
+    return tree_.place(feed.table->name, outline, is_at_cut);
 }
 
 refusal schema_follower::place(table_feed& feed, bool is_at_cut) {
-    auto waits = is_at_cut ? parents_.restore(feed) : "";
-    if (waits == "") waits = leave_other_parent(feed, is_at_cut);
-    if (waits != "") return waits;
+    if (auto waits = is_at_cut ? parents_.restore(feed) : ""; waits != "") return waits;
     const auto outline = as_configured(*feed.outline, options_, feed.stored.topic);
-    const auto placed = tree_.place(feed.table->name, outline, is_at_cut);
+    const auto placed = attach(feed, outline, is_at_cut);
     feed.is_detached = false;
     if (!placed) return std::unexpected(placed.error());
     if (is_at_cut && !placed->missing_parent.empty()) tables_.warn_once(placed->missing_parent);

@@ -46,7 +46,8 @@ class schema_follower {
     database_result<void> forget(table_feed& feed);
 
     refusal remove(table_feed& feed);
-    refusal leave_other_parent(table_feed& feed, bool is_at_cut);
+    database_result<table_tree::placement> attach(table_feed& feed, const table_outline& outline,
+                                                  bool is_at_cut);
     refusal place(table_feed& feed, bool is_at_cut);
     database_result<void> settle_tables(const std::vector<table_feed*>& feeds);
     database_result<void> drop_parents();

@@ -230,7 +230,15 @@ database_result<std::optional<target_table>> table_set::parent_for(const table_o
     if (outline.bound.empty() || (outline.awaits_siblings && options_.follows_columns()))
         return std::nullopt;
     // Without an order, the table of that name may still be the copy of another parent.
-    if (outline.is_first_partition && !outline.is_ordered && options_.alters_tables())
+    const auto has_other_parent = [&](const table_feed* each) {
+        if (!each->outline || each->outline->server != outline.server) return false;
+        return std::ranges::any_of(each->outline->known_parents(), [&](const auto& above) {
+            return above.name == outline.parent && above.id != outline.parents->front().id;
+        });
+    };
+    if (!outline.is_ordered && !outline.server.empty() && outline.parents &&
+        !outline.parents->empty() && options_.alters_tables() &&
+        std::ranges::any_of(all_feeds(), has_other_parent))
         return std::nullopt;
     const auto name = options_.target_of({"", outline.parent.schema, outline.parent.table});
     auto found = read_target_table(database_.session(), name);
@@ -495,6 +503,7 @@ void table_set::forget_unsure_defaults(table_feed& feed, table_outline& outline)
 
 database_result<row_mapping*> table_set::add_mapping(table_feed& feed, record_shape shape,
                                                      const weir_record& record) {
+    if (auto done = finish_truncate(feed); !done) return std::unexpected(done.error());
     const connect::data::row_form value(record.value);
     const auto types = shape.schema == nullptr ? connect::data::row_types()
                                                : connect::data::types_of(*shape.schema);
@@ -579,6 +588,7 @@ table_set::shared_changes table_set::define(table_feed& feed, table_outline outl
     const bool creates_table = !feed.table->writer;
     find_later_columns(feed, outline, record);
     auto done = refuse_loop(feed, record);
+    if (done) done = finish_truncate(feed);
     if (done) done = fit(feed, outline, record);
     if (!options_.mirrors() && done && feed.table->writer && outline.parts) {
         for (const auto& each : *outline.parts) {
@@ -661,8 +671,6 @@ database_result<void> table_set::truncate(table_feed& feed, const weir_record& r
     if (is_reload) notes_.set(noted, &table_note::follows_truncate);
     if (options_.truncates && !noted.note.has_several_writers) notes_.mend(noted);
     if (!table.writer) return {};
-    // The definition that follows takes the name from a parent, whose rows are not this topic's.
-    if (!feed.outline && table.writer->table().is_partitioned && is_parent(table.name)) return {};
     if (options_.truncates && noted.note.has_several_writers && noted.note.is_written) {
         notes_.set(noted, &table_note::has_skipped_reload);
         return {};
@@ -698,7 +706,17 @@ database_result<void> table_set::truncate(table_feed& feed, const weir_record& r
     const auto obstacles = table.writer->table().obstacles({.has_events = true}, options_);
     if (!obstacles.empty()) return obstacle(base::join(obstacles, " "));
     if (auto checked = refuse_loop(feed, record); !checked) return checked;
-    notes_.start_anew(noted);
+    // The definition that follows may take the name from a parent, which must keep its rows.
+    feed.awaits_truncate = true;
+    const bool is_deferred =
+        !feed.outline && table.writer->table().is_partitioned && is_parent(table.name);
+    return is_deferred ? database_result<void>() : finish_truncate(feed);
+}
+
+database_result<void> table_set::finish_truncate(table_feed& feed) {
+    auto& table = *feed.table;
+    if (!std::exchange(feed.awaits_truncate, false) || !table.writer) return {};
+    notes_.start_anew(*feed.noted);
     table.waiting.writes.clear();
     table.has_deleted = true;
     return table.writer->delete_all();
@@ -725,6 +743,11 @@ database_result<void> table_set::flush_all() {
 }
 
 database_result<void> table_set::end_transaction() {
+    for (auto* each : current_) {
+        for (auto* feed : each->feeds) {
+            if (auto done = finish_truncate(*feed); !done) return done;
+        }
+    }
     savepoints_.used = 0;
     savepoints_.has_committed = savepoints_.has_committed || !current_.empty();
     for (auto* each : std::exchange(current_, {})) {

@@ -38,6 +38,7 @@ struct table_feed {
     bool has_definition = false;  // from a record of this task
     bool has_events = false;
     bool has_warned = false;
+    bool awaits_truncate = false;  // until its definition, its next row or the commit
     // For schema_follower: what is left to do at a cut.
     bool is_placed = false;     // under its parents
     bool is_detached = false;   // for a row that its bound rejects
@@ -125,6 +126,7 @@ class table_set {
     table_feed& add_feed(stored_table stored, bool has_events);
     database_result<void> refuse_loop(const table_feed& feed, const weir_record& record);
     database_result<std::optional<target_table>> parent_for(const table_outline& outline);
+    database_result<void> finish_truncate(table_feed& feed);
     database_result<bool> has_no_rows(const sink_table& table);
     database_result<bool> has_only_own_rows(const sink_table& table);
     key_change key_change_for(const table_feed& feed, const weir_record& record,

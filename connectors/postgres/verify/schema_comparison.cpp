@@ -30,7 +30,7 @@ LEFT JOIN pg_attrdef d ON adrelid = attrelid AND adnum = attnum, LATERAL (VALUES
     WHEN attidentity <> '' OR pg_get_expr(adbin, 0) = format('nextval(%L::regclass)',
       pg_get_serial_sequence(coalesce(pg_partition_root(attrelid), attrelid::regclass)::text,
         attname)) THEN 'a sequence'
-    WHEN pg_get_expr(adbin, 0) ~ '^\(*NULL::[][a-z0-9_ .,:"()]+$' THEN 'none'
+    WHEN pg_get_expr(adbin, 0) ~ '^\(*NULL::("[^"]*"|[][a-z0-9_ .,:()])+$' THEN 'none'
     ELSE coalesce(pg_get_expr(adbin, 0), pg_get_expr(typdefaultbin, 0), 'none') END),
   ('collation', coalesce((SELECT collname || CASE WHEN collisdeterministic THEN ''
     ELSE ' (nondeterministic)' END FROM pg_collation WHERE oid = attcollation), 'default')),
