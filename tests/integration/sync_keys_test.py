@@ -123,6 +123,20 @@ def a_generated_primary_key_is_a_problem(sync):
 
 
 @full_scenario
+def a_partly_generated_key_is_a_problem_without_exact(sync):
+    sync.source("""create table t(a int, e text not null,
+        k text generated always as (lower(e)) stored, primary key (a, k))""")
+    plain = {"format": "debezium", "columns.exclude": ["public.t.k"]}
+    sync.start(source=plain)
+    wait_for_problem(sync, "the key of public.t .a, k. has a generated column")
+    sync.source("alter table t replica identity full")
+    sync.reload(sync.components(source={**plain, "message.key.columns": "public.t:a,e"}))
+    sync.source("insert into t values (1, 'a'), (1, 'b'); update t set e = 'c' where e = 'a'")
+    sync.expect_same("select a, e from t")
+    sync.until(lambda: "generated column" not in sync.weir.page("/health"), "the problem ends")
+
+
+@full_scenario
 def partitions_get_a_key_beside_their_primary_key(sync):
     sync.source("create table t(id int primary key, u int not null, v text) partition by list (id)")
     for each in (1, 2):

@@ -42,7 +42,11 @@ class capture_judgement {
             if (each.captured || via_root()) judge_identity(each);
             if (each.captured && each.root == 0) judge_generated(each);
             if (each.captured) judge_column_list(each);
-            if (settings_.events.format == event_format::exact) judge_key(each);
+            if (settings_.events.format == event_format::exact) {
+                judge_key(each);
+            } else if (each.captured && (via_root() ? each.root == 0 : each.kind != 'p')) {
+                judge_partial_key(each);
+            }
         }
         if (settings_.events.format == event_format::exact) judge_dotted_names(captured);
         if (!via_root()) judge_roots(captured);
@@ -95,6 +99,32 @@ class capture_judgement {
         return root == now_.tables.end() ? nullptr : &*root;
     }
 
+    static bool is_unpublished(const table_facts& table, const string& generated) {
+        return std::ranges::count(table.generated, generated) >
+               std::ranges::count(table.of.columns, generated, &column::name);
+    }
+
+    // Postgres sends the rest of such a key as the whole one.
+    void judge_partial_key(const table_facts& table) {
+        const auto identity = table.of.identity;
+        if (identity == replica_identity::full || identity == replica_identity::nothing) return;
+        const auto& key =
+            identity == replica_identity::index ? table.identity_key : table.primary_key;
+        const auto count = std::ranges::count_if(
+            key, [&](const string& name) { return is_unpublished(table, name); });
+        if (count == 0 || count == std::ssize(key) ||
+            !record_key(table.of, settings_.events).empty())
+            return;
+        out_.warn("tables",
+                  "the key of " + table.name() + " (" + base::join(key, ", ") +
+                      ") has a generated column that Postgres does not publish, so different rows "
+                      "have the same record key, and a copy or compaction keeps only one; run "
+                      "ALTER TABLE " +
+                      sql_name(table.of) +
+                      " REPLICA IDENTITY FULL, and name unique columns in message.key.columns",
+                  run_effect::problem);
+    }
+
     // A copy needs keys that tell its rows apart, also in deletes.
     void judge_key(const table_facts& table) {
         const auto* root = published_root(table);
@@ -117,10 +147,7 @@ class capture_judgement {
                           "), so a copy keeps only one of the rows with the same key; add the "
                           "primary key to message.key.columns, or create a unique index",
                       run_effect::problem);
-        const auto is_generated = [&](const string& name) {
-            return std::ranges::count(table.generated, name) >
-                   std::ranges::count(table.of.columns, name, &column::name);
-        };
+        const auto is_generated = [&](const string& name) { return is_unpublished(table, name); };
         if (table.of.identity == replica_identity::by_default &&
             std::ranges::any_of(table.primary_key, is_generated))
             out_.warn("tables",
