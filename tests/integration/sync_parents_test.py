@@ -118,20 +118,32 @@ def a_parent_is_renamed_in_a_backlog_beside_a_partition_of_the_user(sync):
     sync.streaming()
 
 
+SUBTREE = EVENTS + ROWS + f"""alter table events add n numeric(12, 4) default 1.2345;
+    create table other(like events including all) partition by range (day);
+    create table other_1 partition of other for values from (0) to (10);
+    create table events_3 partition of events {THIRD[:-1]} partition by list (id);
+    create table events_4 partition of events_3 for values in (1)"""
+DETACH = "drop table events_4; alter table events detach partition events_3;"
+FIFTH = "create table events_5 partition of events_3 for values in (2);"
+
+
 @full_scenario
 def a_moved_subtree_follows_at_its_next_partition(sync):
-    sync.source(EVENTS + f"""create table other(like events including all) partition by range (day);
-        create table other_1 partition of other for values from (0) to (10);
-        create table events_3 partition of events {THIRD[:-1]} partition by list (id);
-        create table events_4 partition of events_3 for values in (1)""")
+    sync.source(SUBTREE)
     sync.start().streaming()
-    sync.source("drop table events_4")
-    sync.until(lambda: "stays in the target" in sync.weir.log(), "the warning")
-    sync.source(f"""alter table events detach partition events_3;
-        alter table other attach partition events_3 {THIRD}
-        create table events_5 partition of events_3 for values in (2);
-        insert into other values (2, 20)""")
+    sync.source(DETACH + "alter table other attach partition events_3 for values from (30) to (40);"
+                + FIFTH + "insert into other values (2, 30)")
     sync.equal("other", "events")
+
+
+@full_scenario
+def a_detached_subtree_leaves_the_types_of_its_root(sync):
+    sync.source(SUBTREE)
+    sync.start({"schema.evolution": "full"}).streaming()
+    sync.source(DETACH + "alter table events_3 alter n type numeric(10, 2);" + FIFTH
+                + "insert into events_3 values (2, 20)")
+    wait_for_problem(sync, "events_3 lacks the rows of public.events_5")
+    sync.equal("events", "events_5")
 
 
 @full_scenario

@@ -20,9 +20,14 @@ bool has_other_types(const table_outline& one, const table_outline& other) {
     });
 }
 
+// `full` changes the types of a parent that it uses again.
+bool follows_types(const sink_options& options) {
+    return options.evolution == evolution_mode::full;
+}
+
 // Whether a new parent can continue in the copy of a dropped one, with its views and grants.
 bool can_succeed(const outline_change& change, const sink_options& options) {
-    if (options.follows_columns() && !options.mirrors()) return true;
+    if (follows_types(options)) return true;
     const auto is_kept = [&](const auto& each) { return change.now.find(each.name) != nullptr; };
     return !has_other_types(change.before, change.now) &&
            (!options.mirrors() || std::ranges::all_of(change.before.columns, is_kept));
@@ -142,36 +147,39 @@ refusal parent_names::rename(const definition& now, const name_change& change) {
     return "";
 }
 
+// Whether a definition that is still in force has the partitioned table below `parent`.
+bool parent_names::is_defined_below(std::int64_t id, const target_name& parent) {
+    const auto is_link = [&](const outline_parent& below, const outline_parent& above) {
+        return below.id == id && above.target(options_) == parent;
+    };
+    return std::ranges::any_of(tables_.all_feeds(), [&](const table_feed* each) {
+        if (!each->outline || each->is_removed()) return false;
+        const auto chain = each->outline->known_parents();
+        return std::ranges::adjacent_find(chain, is_link) != chain.end();
+    });
+}
+
 database_result<std::optional<target_name>> parent_names::find_misplaced(const table_feed& feed) {
     if (!options_.alters_tables() || !options_.names_parents()) return std::nullopt;
     const auto parents = feed.outline->known_parents();
     if (parents.empty() || parents.front().bound.empty()) return std::nullopt;
-    const auto above = tree_.ancestors_of(feed.table->name, parents.size());
-    if (!above) return std::unexpected(above.error());
-    for (std::size_t level = 0; level < above->size(); ++level) {
-        const auto& actual = (*above)[level];
-        if (actual == parents[level].target(options_)) continue;
-        const auto is_other = [&](const outline_parent& each) {
-            return each.id != parents[level].id && each.target(options_) == actual;
-        };
-        const auto names_it = [&](const table_feed* each) {
-            return each->outline && std::ranges::any_of(each->outline->known_parents(), is_other);
-        };
-        // Otherwise the user has put it there.
-        if (std::ranges::none_of(tables_.all_feeds(), names_it)) break;
-        if (level == 0) return feed.table->name;
-        const auto is_link = [&](const outline_parent& child, const outline_parent& parent) {
-            return child.id == parents[level - 1].id && parent.target(options_) == actual;
-        };
+    for (std::size_t level = 0; level <= parents.size(); ++level) {
+        const auto child = level == 0 ? feed.table->name : parents[level - 1].target(options_);
+        const auto above = tree_.ancestors_of(child, 1);
+        if (!above) return std::unexpected(above.error());
+        const bool is_root = level == parents.size();
+        if (above->empty() || (!is_root && above->front() == parents[level].target(options_)))
+            continue;
+        // A mirror forgets a parent with its last partition. Any other may be the user's.
+        const bool is_strict = options_.mirrors() && level > 0 && !is_root;
+        if (!is_strict && !tables_.is_parent(above->front())) break;
         // This definition may be the outdated one, of a table that is no longer captured.
-        const auto has_link = [&](const table_feed* each) {
-            if (!each->outline || (each->noted != nullptr && !each->noted->note.removed.empty()))
-                return false;
-            const auto chain = each->outline->known_parents();
-            return std::ranges::adjacent_find(chain, is_link) != chain.end();
+        if (level > 0 && is_defined_below(parents[level - 1].id, above->front())) break;
+        const auto is_own = [&](const auto& each) {
+            return each.target(options_) == above->front();
         };
-        if (std::ranges::any_of(tables_.all_feeds(), has_link)) break;
-        return (*above)[level - 1];
+        if (level == 0 && std::ranges::any_of(parents, is_own)) break;
+        return child;
     }
     return std::nullopt;
 }
@@ -210,7 +218,7 @@ database_result<void> parent_names::make_room(const definition& now, const outli
         if (is_own(each) || has_table) return is_own(each);
         // After a reset, the stored definition is the later one.
         if (each.feed->noted->began_empty && !each.feed->has_definition)
-            return !has_other_types(*each.feed->outline, now.outline);
+            return follows_types(options_) || !has_other_types(*each.feed->outline, now.outline);
         return std::ranges::count(now.outline.dropped_parents, each.parent().id) > 0 &&
                can_succeed({*each.feed->outline, now.outline}, options_);
     });
@@ -292,6 +300,7 @@ refusal parent_names::displace_abandoned() {
             *table && (*table)->is_partitioned ? tree_.has_leaves(**table) : true;
         if (!has_leaves) return std::unexpected(has_leaves.error());
         if (*has_leaves) continue;
+        abandoned_schemas_.insert(name.schema);
         // Not named after the source's OID, because the parent's copy is now another table.
         parent.name.table = std::string(displaced_prefix) + "copy_" + std::to_string((*table)->id);
         if (auto refused = rename_table(database_, {name, parent.target(options_)}, host_);
@@ -319,7 +328,9 @@ refusal parent_names::drop_displaced() {
             return each->table->name.schema == name.schema ||
                    (each->outline && std::ranges::any_of(each->outline->known_parents(), is_near));
         };
-        if (std::ranges::none_of(tables_.all_feeds(), is_own)) continue;
+        if (!abandoned_schemas_.contains(name.schema) &&
+            std::ranges::none_of(tables_.all_feeds(), is_own))
+            continue;
         const auto table = read_target_table(database_.session(), name);
         if (!table) return std::unexpected(table.error());
         const auto has_leaves = *table ? tree_.has_leaves(**table) : true;

@@ -52,6 +52,7 @@ class parent_names {
 
     database_result<partitions> find(const definition& now, const parent_filter& matches);
     database_result<bool> is_attached(const partition& table);
+    bool is_defined_below(std::int64_t id, const target_name& parent);
     bool is_replayed(const definition& now, const outline_parent& parent);
     database_result<bool> has_later_partitions(const definition& now, const outline_parent& parent);
     database_result<std::optional<outline_parent>> present_name(const definition& now,
@@ -69,6 +70,7 @@ class parent_names {
     sdk::host host_;
     table_tree tree_;
     std::vector<outline_parent> abandoned_;  // their partitions move to a table of the new name
+    std::set<std::string> abandoned_schemas_;
 };
 
 }  // namespace weir::connectors::postgres

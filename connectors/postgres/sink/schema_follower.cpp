@@ -323,6 +323,7 @@ database_result<void> schema_follower::drop_namesake(table_feed& feed, const tab
     if (options_.mirrors()) {
         done = parents_.free_name({feed, outline, server});
         if (done) done = tables_.reload(*feed.table);
+        feed.awaits_truncate &= feed.table->writer.has_value();
         if (!done || !feed.table->writer) return done;
     }
     const auto family = tree_.family_of(feed.table->name.quoted());
@@ -367,6 +368,16 @@ database_result<void> schema_follower::note_removal(table_feed& feed,
     tables_.notes().note_change(*feed.noted);
     feed.is_placed = false;
     has_work_ = true;
+    // Its definition may have kept a parent below its former root.
+    if (const auto parents = feed.outline->known_parents(); parents.size() > 1) {
+        for (auto* each : tables_.all_feeds()) {
+            if (!each->outline) continue;
+            const auto others = each->outline->known_parents();
+            const bool is_sibling =
+                std::ranges::count(others, parents.front().id, &outline_parent::id) > 0;
+            if (is_sibling && others.back().id != parents.back().id) each->is_placed = false;
+        }
+    }
     if (!feed.outline->parents) {
         // The table was gone when its last definition was written, so the target shows its parents.
         auto above =
@@ -428,21 +439,24 @@ database_result<bool> schema_follower::make_way(sink_table& table,
 database_result<table_tree::placement> schema_follower::attach(table_feed& feed,
                                                                const table_outline& outline,
                                                                bool is_at_cut) {
-    auto placed = tree_.place(feed.table->name, outline, is_at_cut);
-    if (!placed) return placed;
-    const auto child = parents_.find_misplaced(feed);
-    if (!child) return std::unexpected(child.error());
-    if (!*child) return placed;
-    // In a replay, a later definition may agree with the target.
-    if (!is_at_cut)
-        return table_tree::placement{.obstacle = "it is below another parent",
-                                     .has_changed = placed->has_changed};
-    if (auto done = tables_.refresh(*feed.table); !done) return std::unexpected(done.error());
-    feed.table->is_outdated = true;
-    const auto refused = constraints_.without_keys_to(feed, [&] { return tree_.detach(**child); });
-    if (!refused) return std::unexpected(refused.error());
-    if (!refused->empty()) return table_tree::placement{.obstacle = *refused};
-    return tree_.place(feed.table->name, outline, is_at_cut);
+    // Each turn but the last corrects one level.
+    for (auto turns = outline.known_parents().size() + 1;; --turns) {
+        auto placed = tree_.place(feed.table->name, outline, is_at_cut);
+        if (!placed || turns == 0) return placed;
+        const auto child = parents_.find_misplaced(feed);
+        if (!child) return std::unexpected(child.error());
+        if (!*child) return placed;
+        placed->obstacle =
+            "table " + (*child)->text() + " is below another parent than in the source";
+        // In a replay, a later definition may agree with the target.
+        if (!is_at_cut) return placed;
+        if (auto done = tables_.refresh(*feed.table); !done) return std::unexpected(done.error());
+        feed.table->is_outdated = true;
+        const auto refused =
+            constraints_.without_keys_to(feed, [&] { return tree_.detach(**child); });
+        if (!refused) return std::unexpected(refused.error());
+        if (!refused->empty()) return table_tree::placement{.obstacle = *refused};
+    }
 }
 
 refusal schema_follower::place(table_feed& feed, bool is_at_cut) {

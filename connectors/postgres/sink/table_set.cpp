@@ -225,25 +225,45 @@ database_result<void> table_set::refuse_loop(const table_feed& feed, const weir_
         " reads; change dsn or table, or in a chain of copies give the sources different names");
 }
 
+// Whether the target's table with the name of the partition's parent may be the copy of another
+// one. parent_names rules that out, except without an order and for the definitions of earlier
+// releases.
+bool table_set::may_have_other_parent(const table_outline& partition) {
+    if (partition.known_parents().empty()) return false;
+    const auto& parent = partition.known_parents().front();
+    const auto is_other = [&](const outline_parent& each) {
+        return each.name == parent.name && each.id != parent.id;
+    };
+    return std::ranges::any_of(all_feeds(), [&](const table_feed* each) {
+        if (!each->outline || each->is_removed()) return false;
+        const auto& other = *each->outline;
+        if (other.known_parents().empty())
+            return partition.is_first_partition && other.id != partition.id &&
+                   other.parent == parent.name;
+        return !partition.is_ordered && other.server == partition.server &&
+               std::ranges::any_of(other.known_parents(), is_other);
+    });
+}
+
 // Nothing unless the outline is of a partition whose parent is partitioned in the target too.
 database_result<std::optional<target_table>> table_set::parent_for(const table_outline& outline) {
     if (outline.bound.empty() || (outline.awaits_siblings && options_.follows_columns()))
         return std::nullopt;
-    // Without an order, the table of that name may still be the copy of another parent.
-    const auto has_other_parent = [&](const table_feed* each) {
-        if (!each->outline || each->outline->server != outline.server) return false;
-        return std::ranges::any_of(each->outline->known_parents(), [&](const auto& above) {
-            return above.name == outline.parent && above.id != outline.parents->front().id;
-        });
-    };
-    if (!outline.is_ordered && !outline.server.empty() && outline.parents &&
-        !outline.parents->empty() && options_.alters_tables() &&
-        std::ranges::any_of(all_feeds(), has_other_parent))
-        return std::nullopt;
+    if (options_.alters_tables() && may_have_other_parent(outline)) return std::nullopt;
     const auto name = options_.target_of({"", outline.parent.schema, outline.parent.table});
     auto found = read_target_table(database_.session(), name);
-    if (found && *found && !(*found)->is_partitioned) return std::nullopt;
-    return found;
+    if (!found || !*found) return found;
+    if (!(*found)->is_partitioned) return std::nullopt;
+    // The source may have moved a parent without partitions, whose former root must keep its types.
+    const auto parents = outline.known_parents();
+    if (!options_.follows_columns() || !outline.is_first_partition || parents.empty() ||
+        (*found)->root.empty())
+        return found;
+    const auto same =
+        database_.session().query("SELECT WHERE to_regclass($1) = to_regclass($2)",
+                                  {(*found)->root, parents.back().target(options_).quoted()});
+    if (!same) return std::unexpected(same.error());
+    return same->empty() ? std::nullopt : std::move(*found);
 }
 
 void table_set::check_field_lists() {
@@ -743,11 +763,6 @@ database_result<void> table_set::flush_all() {
 }
 
 database_result<void> table_set::end_transaction() {
-    for (auto* each : current_) {
-        for (auto* feed : each->feeds) {
-            if (auto done = finish_truncate(*feed); !done) return done;
-        }
-    }
     savepoints_.used = 0;
     savepoints_.has_committed = savepoints_.has_committed || !current_.empty();
     for (auto* each : std::exchange(current_, {})) {

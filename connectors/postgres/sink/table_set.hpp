@@ -38,13 +38,15 @@ struct table_feed {
     bool has_definition = false;  // from a record of this task
     bool has_events = false;
     bool has_warned = false;
-    bool awaits_truncate = false;  // until its definition, its next row or the commit
+    bool awaits_truncate = false;  // until its definition or its next row
     // For schema_follower: what is left to do at a cut.
     bool is_placed = false;     // under its parents
     bool is_detached = false;   // for a row that its bound rejects
     bool has_parts = false;     // its constraints and indexes
     bool awaits_table = false;  // a foreign key refers to a table that the target lacks
     bool is_replaying = false;  // the target may be newer than the definition, until the commit
+
+    bool is_removed() const { return noted != nullptr && !noted->note.removed.empty(); }
 };
 
 // An error that concerns only the current record.
@@ -125,6 +127,7 @@ class table_set {
     database_result<std::string> shard_of(const table_feed& feed) const;
     table_feed& add_feed(stored_table stored, bool has_events);
     database_result<void> refuse_loop(const table_feed& feed, const weir_record& record);
+    bool may_have_other_parent(const table_outline& partition);
     database_result<std::optional<target_table>> parent_for(const table_outline& outline);
     database_result<void> finish_truncate(table_feed& feed);
     database_result<bool> has_no_rows(const sink_table& table);
