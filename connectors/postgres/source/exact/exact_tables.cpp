@@ -113,8 +113,16 @@ void exact_events::refresh_types() {
 void exact_events::refresh_parts(const std::vector<oid>& tables) {
     auto found = read_table_parts(*with_.opened.catalogue, tables);
     if (!found && found.error().retriable) failure_ = found.error();
-    for (auto& [id, parts] : std::move(found).value_or(parts_by_table()))
-        parts_[id] = std::move(parts);
+    if (!found) return;
+    // A dropped partition would seem to have lost the parts that it shares with its siblings.
+    const auto dropped = find_dropped(*with_.opened.catalogue, tables);
+    if (!dropped) {
+        failure_ = dropped.error();
+        return;
+    }
+    for (auto& [id, parts] : *found) {
+        if (!std::ranges::binary_search(*dropped, id)) parts_[id] = std::move(parts);
+    }
 }
 
 std::string exact_events::format_type(oid type, std::int32_t modifier) {
