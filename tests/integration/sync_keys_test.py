@@ -137,6 +137,23 @@ def a_partly_generated_key_is_a_problem_without_exact(sync):
 
 
 @full_scenario
+def a_mirror_builds_a_generated_primary_key(sync):
+    sync.source("""create table t(a int, e text, k text generated always as (lower(e)) stored,
+        primary key (a, k)); alter table t replica identity full; insert into t values (1, 'A')""")
+    sync.start(MIRROR).expect_same(PARTS)
+    sync.apply("t", "insert into t values (1, 'b'); update t set e = 'c' where e = 'A'")
+
+
+@full_scenario
+def a_back_fill_without_a_key_is_a_problem_without_exact(sync):
+    sync.source("""create table t(v int); alter table t replica identity full;
+        insert into t values (1)""")
+    sync.start(source={"format": "debezium"}).equal("t")
+    sync.source("alter table t alter v type int using v * 10")
+    wait_for_problem(sync, "has no key, so a back-fill may have repeated its rows")
+
+
+@full_scenario
 def partitions_get_a_key_beside_their_primary_key(sync):
     sync.source("create table t(id int primary key, u int not null, v text) partition by list (id)")
     for each in (1, 2):

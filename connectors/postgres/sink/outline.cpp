@@ -243,8 +243,15 @@ table_outline as_configured(table_outline outline, const sink_options& options,
     });
     if (outline.key != key_of_records) outline.primary_key.reset();
     if (auto& primary = outline.primary_key) {
-        const auto is_written = [&](const auto& name) { return outline.find(name) != nullptr; };
-        if (!std::ranges::all_of(*primary, is_written)) primary->clear();
+        const auto is_copied = [&](const std::string& name) {
+            const auto is_generated = [&](const table_part& each) {
+                return each.kind == part_kind::generated && each.name == name;
+            };
+            return outline.find(name) != nullptr ||
+                   (options.mirrors() && options.writes(topic, name) && outline.parts &&
+                    std::ranges::any_of(*outline.parts, is_generated));
+        };
+        if (!std::ranges::all_of(*primary, is_copied)) primary->clear();
         for (auto& each : *primary)
             each = options.stored_name(each);
     }

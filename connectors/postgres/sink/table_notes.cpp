@@ -335,6 +335,15 @@ database_result<void> table_notes::note_loaded_row(noted_table& table, std::int6
     return {};
 }
 
+void table_notes::note_keyless_row(noted_table& table, bool is_of_back_fill) {
+    if (!is_of_back_fill) return set(table, &table_note::has_keyless_rows);
+    if (!table.note.has_keyless_rows || !table.is_copy || !table.note.difference.empty()) return;
+    note_difference(table, "table " + table.stored.target.text() +
+                               " has no key, so a back-fill may have repeated its rows; give the "
+                               "source's table a key or set format = \"exact\", delete the topic " +
+                               table.stored.topic + ", reset its writer, ");
+}
+
 void table_notes::find_former_rows(noted_table& table) {
     auto& note = table.note;
     const auto began_ms = base::steady_ms();
@@ -577,7 +586,7 @@ void table_notes::start_anew(noted_table& table) {
     auto& note = table.note;
     note.is_written = note.has_skipped_delete = note.has_skipped_reload = false;
     note.has_former_rows = note.has_missed_changes = note.had_other_rows = false;
-    note.has_skipped_truncate = note.was_filled = false;
+    note.has_skipped_truncate = note.was_filled = note.has_keyless_rows = false;
     note.former_before_xid = 0;
     outdate_left_tables(table);
     for (auto each = note.hidden_columns.begin(); each != note.hidden_columns.end();)

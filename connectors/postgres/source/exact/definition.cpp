@@ -215,9 +215,16 @@ void describe_primary_key(const definition_input& input, const numbered_columns&
     std::vector<std::string> names;
     for (const auto& name : facts.primary_key) {
         const auto* field = column_named(facts.of, name);
-        if (field == nullptr || has_number(hidden, field->number)) break;
-        const auto found = std::ranges::find(out.columns, field->number, &defined_column::number);
-        if (found != out.columns.end()) names.push_back(found->name);
+        if (field != nullptr && has_number(hidden, field->number)) break;
+        const auto found = field == nullptr ? out.columns.end()
+                                            : std::ranges::find(out.columns, field->number,
+                                                                &defined_column::number);
+        if (found != out.columns.end()) {
+            names.push_back(found->name);
+        } else if (std::ranges::count(facts.generated, name) > 0 &&
+                   input.options.columns.captures(facts.of, {.name = name})) {
+            names.push_back(name);
+        }
     }
     if (names.size() != facts.primary_key.size()) names.clear();
     if (!std::ranges::is_permutation(names, out.key)) out.primary_key = std::move(names);
