@@ -137,6 +137,29 @@ def a_moved_subtree_follows_at_its_next_partition(sync):
 
 
 @full_scenario
+def a_moved_subtree_follows_once_its_last_partition_is_detached(sync):
+    sync.source(SUBTREE)
+    sync.start().streaming()
+    follow(sync, f"""alter table events_3 detach partition events_4;
+        alter table events detach partition events_3;
+        alter table other attach partition events_3 {THIRD} {FIFTH}
+        insert into other values (2, 20)""")
+
+
+@full_scenario
+def a_dropped_partition_leaves_the_key_of_its_siblings(sync):
+    sync.source("""create table t(a int, e text, k text generated always as (lower(e)) stored,
+        primary key (a, k)) partition by list (a)""")
+    for each in (1, 2):
+        sync.source(f"""create table t{each} partition of t for values in ({each});
+            alter table t{each} replica identity full""")
+    keys = "select conrelid::regclass::text from pg_constraint where conname ~ '^t.?_pkey'"
+    sync.start(MIRROR).expect_same(keys)
+    follow(sync, "insert into t1 values (1, 'x'); drop table t1")
+    sync.expect_same(keys)
+
+
+@full_scenario
 def a_detached_subtree_leaves_the_types_of_its_root(sync):
     sync.source(SUBTREE)
     sync.start({"schema.evolution": "full"}).streaming()

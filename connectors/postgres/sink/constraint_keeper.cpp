@@ -310,6 +310,9 @@ refusal constraint_keeper::add_primary_key(table_feed& feed, const table_outline
     if (!feed.table->writer || !outline.has_primary_key()) return "";
     const auto& table = feed.table->writer->table();
     if (table.primary_key() != nullptr) return "";
+    // A generated column is not built if the sink excludes its input.
+    const auto lacks = [&](const std::string& column) { return !table.index_of(column); };
+    if (outline.primary_key && std::ranges::any_of(*outline.primary_key, lacks)) return "";
     const bool is_inherited = !table.root.empty() && outline.parents && !outline.parents->empty() &&
                               !outline.parents->back().key.empty();
     feed.table->is_outdated = true;

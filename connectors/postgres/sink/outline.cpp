@@ -182,6 +182,13 @@ std::string with_renamed_columns(const std::string& definition, const column_ren
     return out.dump();
 }
 
+bool has_other_types(const table_outline& one, const table_outline& other) {
+    return std::ranges::any_of(one.columns, [&](const outline_column& each) {
+        const auto* same = other.find(each.name);
+        return same != nullptr && !same->has_type_of(each);
+    });
+}
+
 std::string with_fewer_parents(const std::string& definition, std::size_t count) {
     using base::json::value;
     auto out = value::parse(definition).value_or(value::object());
@@ -223,6 +230,9 @@ std::string with_last_parents(const std::string& definition, const std::string& 
     const auto before = value::parse(earlier).value_or(value::object());
     out.set("last_parents", before[parents_member(before)]);
     out.set("server", before["server"]);
+    // The primary key is shared with its siblings.
+    if (before["primary_key"].is_array() && before["key"].dump() == out["key"].dump())
+        out.set("primary_key", before["primary_key"]);
     return out.dump();
 }
 
@@ -247,11 +257,15 @@ table_outline as_configured(table_outline outline, const sink_options& options,
             const auto is_generated = [&](const table_part& each) {
                 return each.kind == part_kind::generated && each.name == name;
             };
-            return outline.find(name) != nullptr ||
-                   (options.mirrors() && options.writes(topic, name) && outline.parts &&
-                    std::ranges::any_of(*outline.parts, is_generated));
+            if (outline.find(name) != nullptr) return true;
+            return options.mirrors() && options.writes(topic, name) &&
+                   (!outline.parts || std::ranges::any_of(*outline.parts, is_generated));
         };
         if (!std::ranges::all_of(*primary, is_copied)) primary->clear();
+        // The definition of a table that is gone has no NOT NULL of its own.
+        for (auto& each : outline.columns)
+            each.is_required |= !outline.parents && !outline.last_parents.empty() &&
+                                std::ranges::count(*primary, each.name) > 0;
         for (auto& each : *primary)
             each = options.stored_name(each);
     }

@@ -101,6 +101,9 @@ struct table_outline {
     }
 };
 
+// Whether a column that both have differs in its type.
+bool has_other_types(const table_outline& one, const table_outline& other);
+
 // Reads the member `definition` of an event, or what outline_json() wrote.
 std::expected<table_outline, std::string> read_outline(const base::json::value& definition);
 // For an outline that is not exact.

@@ -13,13 +13,6 @@ outline_parent displaced(outline_parent parent, const target_name& wanted) {
     return parent;
 }
 
-bool has_other_types(const table_outline& one, const table_outline& other) {
-    return std::ranges::any_of(one.columns, [&](const outline_column& each) {
-        const auto* same = other.find(each.name);
-        return same != nullptr && !same->has_type_of(each);
-    });
-}
-
 // `full` changes the types of a parent that it uses again.
 bool follows_types(const sink_options& options) {
     return options.evolution == evolution_mode::full;
@@ -164,7 +157,7 @@ database_result<std::optional<target_name>> parent_names::find_misplaced(const t
     const auto parents = feed.outline->known_parents();
     if (parents.empty() || parents.front().bound.empty()) return std::nullopt;
     for (std::size_t level = 0; level <= parents.size(); ++level) {
-        const auto child = level == 0 ? feed.table->name : parents[level - 1].target(options_);
+        auto child = level == 0 ? feed.table->name : parents[level - 1].target(options_);
         const auto above = tree_.ancestors_of(child, 1);
         if (!above) return std::unexpected(above.error());
         const bool is_root = level == parents.size();
@@ -175,10 +168,14 @@ database_result<std::optional<target_name>> parent_names::find_misplaced(const t
         if (!is_strict && !tables_.is_parent(above->front())) break;
         // This definition may be the outdated one, of a table that is no longer captured.
         if (level > 0 && is_defined_below(parents[level - 1].id, above->front())) break;
+        if (level > 0) return child;
+        // The user may have left out a level of the source's tree.
+        const auto direct = read_table_version(database_.session(), parents[0].target(options_));
+        if (!direct) return std::unexpected(direct.error());
         const auto is_own = [&](const auto& each) {
             return each.target(options_) == above->front();
         };
-        if (level == 0 && std::ranges::any_of(parents, is_own)) break;
+        if (direct->empty() && std::ranges::any_of(parents, is_own)) break;
         return child;
     }
     return std::nullopt;

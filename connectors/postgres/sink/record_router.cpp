@@ -253,7 +253,8 @@ database_result<void> record_router::add_row(const routed& input, const weir_rec
     if (mapping.shape().has_null_key) write.is_fresh = false;
     if (!value.is_event() || options_.inserts == insert_mode::insert || keys == key_mode::kafka)
         return queue(input, write, key);
-    if (key.empty() && input.feed.outline && !input.feed.outline->is_exact)
+    if (key.empty() && options_.keys != key_mode::none && input.feed.outline &&
+        !input.feed.outline->is_exact)
         tables_.notes().note_keyless_row(
             *input.feed.noted,
             value.op() == 'r' && source_member(input.record, "snapshot") == "incremental");

@@ -131,6 +131,7 @@ database_result<void> schema_follower::define(table_feed& feed, const weir_recor
         if (std::exchange(each->awaits_table, false)) each->has_parts = false;
     }
     has_work_ = true;
+    recheck_relatives(former);
     if (auto done = builder_.parents().release(former); !done) return done;
     if (auto done = follow_relatives(feed, *shared); !done) return done;
     if (!is_followed(feed)) return {};
@@ -355,6 +356,21 @@ database_result<void> schema_follower::drop_namesake(table_feed& feed, const tab
     return done ? tables_.reload(*feed.table) : done;
 }
 
+// The outdated definition may have kept a parent below its former root.
+void schema_follower::recheck_relatives(const table_outline& outdated) {
+    const auto parents = outdated.known_parents();
+    if (parents.size() < 2) return;
+    const auto is_shared = [&](const outline_parent& each) {
+        return std::ranges::count(parents, each.id, &outline_parent::id) > 0;
+    };
+    for (auto* each : tables_.all_feeds()) {
+        if (!each->outline) continue;
+        const auto others = each->outline->known_parents();
+        if (std::ranges::any_of(others, is_shared) && others.back().id != parents.back().id)
+            each->is_placed = false;
+    }
+}
+
 // The table is dropped only at the cut, because a later definition may bring the name back.
 database_result<void> schema_follower::note_removal(table_feed& feed,
                                                     const base::json::value& removal) {
@@ -368,16 +384,7 @@ database_result<void> schema_follower::note_removal(table_feed& feed,
     tables_.notes().note_change(*feed.noted);
     feed.is_placed = false;
     has_work_ = true;
-    // Its definition may have kept a parent below its former root.
-    if (const auto parents = feed.outline->known_parents(); parents.size() > 1) {
-        for (auto* each : tables_.all_feeds()) {
-            if (!each->outline) continue;
-            const auto others = each->outline->known_parents();
-            const bool is_sibling =
-                std::ranges::count(others, parents.front().id, &outline_parent::id) > 0;
-            if (is_sibling && others.back().id != parents.back().id) each->is_placed = false;
-        }
-    }
+    recheck_relatives(*feed.outline);
     if (!feed.outline->parents) {
         // The table was gone when its last definition was written, so the target shows its parents.
         auto above =

@@ -36,6 +36,7 @@ class schema_follower {
     database_result<void> drop_namesake(table_feed& feed, const table_outline& outline,
                                         std::string_view server);
     bool awaits_siblings(const table_feed& feed) const;
+    void recheck_relatives(const table_outline& outdated);
     void note_numbers(table_feed& feed);
     void check_lost_columns(table_feed& feed, const table_outline& outline);
     database_result<void> drop_expressions(table_feed& feed, const table_outline& outline);

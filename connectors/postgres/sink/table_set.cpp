@@ -235,8 +235,9 @@ bool table_set::may_have_other_parent(const table_outline& partition) {
         return each.name == parent.name && each.id != parent.id;
     };
     return std::ranges::any_of(all_feeds(), [&](const table_feed* each) {
-        if (!each->outline || each->is_removed()) return false;
+        if (!each->outline) return false;
         const auto& other = *each->outline;
+        if (each->is_removed() && !has_other_types(other, partition)) return false;
         if (other.known_parents().empty())
             return partition.is_first_partition && other.id != partition.id &&
                    other.parent == parent.name;

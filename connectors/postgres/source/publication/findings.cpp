@@ -112,9 +112,12 @@ class capture_judgement {
             identity == replica_identity::index ? table.identity_key : table.primary_key;
         const auto count = std::ranges::count_if(
             key, [&](const string& name) { return is_unpublished(table, name); });
-        if (count == 0 || count == std::ssize(key) ||
-            !record_key(table.of, settings_.events).empty())
-            return;
+        if (count == 0 || count == std::ssize(key)) return;
+        // message.key.columns may name other columns.
+        const auto is_in_key = [&](std::uint16_t place) {
+            return std::ranges::count(key, table.of.columns[place].name) > 0;
+        };
+        if (!std::ranges::all_of(record_key(table.of, settings_.events), is_in_key)) return;
         out_.warn("tables",
                   "the key of " + table.name() + " (" + base::join(key, ", ") +
                       ") has a generated column that Postgres does not publish, so different rows "
