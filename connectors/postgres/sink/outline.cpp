@@ -230,7 +230,7 @@ std::string with_last_parents(const std::string& definition, const std::string& 
     const auto before = value::parse(earlier).value_or(value::object());
     out.set("last_parents", before[parents_member(before)]);
     out.set("server", before["server"]);
-    // The primary key is shared with its siblings.
+    // The other partitions still need the parent's primary key.
     if (before["primary_key"].is_array() && before["key"].dump() == out["key"].dump())
         out.set("primary_key", before["primary_key"]);
     return out.dump();
@@ -262,7 +262,7 @@ table_outline as_configured(table_outline outline, const sink_options& options,
                    (!outline.parts || std::ranges::any_of(*outline.parts, is_generated));
         };
         if (!std::ranges::all_of(*primary, is_copied)) primary->clear();
-        // The definition of a table that is gone has no NOT NULL of its own.
+        // The source cannot read NOT NULL for a dropped partition, but key columns need it.
         for (auto& each : outline.columns)
             each.is_required |= !outline.parents && !outline.last_parents.empty() &&
                                 std::ranges::count(*primary, each.name) > 0;
