@@ -122,7 +122,7 @@ refusal parent_names::rename(const definition& now, const name_change& change) {
         return refused;
     for (const auto& each : *tables) {
         // The kept partitions of a dropped predecessor move along.
-        if (each.parent().id != change.from.id && each.feed->noted->note.removed.empty()) continue;
+        if (each.parent().id != change.from.id && !each.feed->is_removed()) continue;
         auto done = tables_.redefine(
             *each.feed, with_renamed_parent(each.feed->stored.definition, each.level, change.to));
         if (!done) return std::unexpected(done.error());

@@ -573,7 +573,7 @@ database_result<void> schema_follower::settle_tables(const std::vector<table_fee
 // is left.
 database_result<void> schema_follower::restore_parents(const std::vector<table_feed*>& feeds) {
     for (auto* each : feeds) {
-        if (!is_followed(*each) || !each->noted->note.removed.empty()) continue;
+        if (!is_followed(*each) || each->is_removed()) continue;
         if (auto refused = parents_.restore(*each); !refused)
             return std::unexpected(refused.error());
     }
