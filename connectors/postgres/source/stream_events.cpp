@@ -432,6 +432,7 @@ std::optional<open_failure> stream_events::describe(const pgoutput::relation_mes
                 .primary_key = (*live)->primary_key,
                 .identity_key = (*live)->identity_key,
                 .unique_key = (*live)->unique_key,
+                .generated = (*live)->generated,
                 .keeps_dropped_key = with_.exact == nullptr};
     }
     view.keeps_constraints = with_.settings->events.avro_keys || with_.settings->events.avro_values;

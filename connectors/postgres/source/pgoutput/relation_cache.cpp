@@ -108,11 +108,24 @@ places in_order(places marked, const places& index, const places& before) {
     return marked;
 }
 
+// Whether `key` is what remains of the index without its generated columns. It is not unique.
+bool is_published_part(const places& key, std::span<const std::string> index,
+                       const known_columns& columns, const catalogue_view& live) {
+    std::vector<std::string> rest(index.begin(), index.end());
+    const auto is_generated = [&](const std::string& name) {
+        return std::ranges::count(live.generated, name) > 0;
+    };
+    return std::erase_if(rest, is_generated) > 0 && are_the_same(key, columns.find(rest));
+}
+
 void choose_key(relation& into, const relation_message& said, const known_columns& columns,
                 const catalogue_view& live, const relation* before) {
     const auto primary = columns.find(live.primary_key);
     const bool keeps_key = live.keeps_dropped_key || !live.primary_key.empty();
-    const auto earlier = before != nullptr && keeps_key ? key_of(*before, into) : places();
+    auto earlier = before != nullptr && keeps_key ? key_of(*before, into) : places();
+    if (is_published_part(earlier, live.primary_key, columns, live) ||
+        is_published_part(earlier, live.unique_key, columns, live))
+        earlier.clear();
     const bool was_told =
         before != nullptr && std::ranges::any_of(before->columns, &column::in_key);
     if (into.identity == replica_identity::by_default) {

@@ -23,6 +23,7 @@ struct catalogue_view {
     std::span<const std::string> primary_key;
     std::span<const std::string> identity_key;
     std::span<const std::string> unique_key;
+    std::span<const std::string> generated = {};
     // Completes the aliases of the relation's columns; may be empty.
     std::function<void(relation&)> add_aliases = {};
     // A key that the catalogue no longer has stays the key.

@@ -42,11 +42,9 @@ class capture_judgement {
             if (each.captured || via_root()) judge_identity(each);
             if (each.captured && each.root == 0) judge_generated(each);
             if (each.captured) judge_column_list(each);
-            if (settings_.events.format == event_format::exact) {
-                judge_key(each);
-            } else if (each.captured && (via_root() ? each.root == 0 : each.kind != 'p')) {
-                judge_partial_key(each);
-            }
+            if (each.captured && (via_root() ? each.root == 0 : each.kind != 'p'))
+                judge_generated_key(each);
+            if (settings_.events.format == event_format::exact) judge_key(each);
         }
         if (settings_.events.format == event_format::exact) judge_dotted_names(captured);
         if (!via_root()) judge_roots(captured);
@@ -105,26 +103,34 @@ class capture_judgement {
     }
 
     // Postgres sends the rest of such a key as the whole one.
-    void judge_partial_key(const table_facts& table) {
+    void judge_generated_key(const table_facts& table) {
         const auto identity = table.of.identity;
         if (identity == replica_identity::full || identity == replica_identity::nothing) return;
         const auto& key =
             identity == replica_identity::index ? table.identity_key : table.primary_key;
         const auto count = std::ranges::count_if(
             key, [&](const string& name) { return is_unpublished(table, name); });
-        if (count == 0 || count == std::ssize(key)) return;
+        if (count == 0) return;
+        const auto remedy = "run ALTER TABLE " + sql_name(table.of) + " REPLICA IDENTITY FULL" +
+                            (table.kind == 'p' ? ", also for each partition" : "");
+        const auto cause = "the key of " + table.name() + " (" + base::join(key, ", ") +
+                           ") has a generated column that Postgres does not publish, so ";
+        if (settings_.events.format == event_format::exact)
+            return out_.warn("tables",
+                             cause + "a copy misses updates and deletes; " + remedy +
+                                 ", and then `weir snapshot`",
+                             run_effect::problem);
+        if (count == std::ssize(key)) return;
         // message.key.columns may name other columns.
         const auto is_in_key = [&](std::uint16_t place) {
             return std::ranges::count(key, table.of.columns[place].name) > 0;
         };
         if (!std::ranges::all_of(record_key(table.of, settings_.events), is_in_key)) return;
         out_.warn("tables",
-                  "the key of " + table.name() + " (" + base::join(key, ", ") +
-                      ") has a generated column that Postgres does not publish, so different rows "
-                      "have the same record key, and a copy or compaction keeps only one; run "
-                      "ALTER TABLE " +
-                      sql_name(table.of) +
-                      " REPLICA IDENTITY FULL, and name unique columns in message.key.columns",
+                  cause +
+                      "different rows have the same record key, and a copy or compaction "
+                      "keeps only one; " +
+                      remedy + ", and name unique columns in message.key.columns",
                   run_effect::problem);
     }
 
@@ -150,15 +156,7 @@ class capture_judgement {
                           "), so a copy keeps only one of the rows with the same key; add the "
                           "primary key to message.key.columns, or create a unique index",
                       run_effect::problem);
-        const auto is_generated = [&](const string& name) { return is_unpublished(table, name); };
-        if (table.of.identity == replica_identity::by_default &&
-            std::ranges::any_of(table.primary_key, is_generated))
-            out_.warn("tables",
-                      "the primary key of " + table.name() +
-                          " has a generated column that Postgres does not "
-                          "publish, so a copy misses updates and deletes; choose a replica "
-                          "identity without it, and then run `weir snapshot`",
-                      run_effect::problem);
+        if (root != nullptr) judge_generated_key(table);
         const auto is_lost = [&](const column& each) {
             return is_in_key(each.name) && !each.in_identity;
         };
