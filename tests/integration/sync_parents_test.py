@@ -4,7 +4,7 @@ import re
 
 from sync_edits import reset
 from sync_follow import EVENTS, ROWS, THIRD, follow, in_one_backlog, stop_sink, wait_for_problem
-from sync_pair import full_scenario, main, scenario
+from sync_pair import change, full_scenario, main, scenario
 from sync_schemas import MIRROR
 
 TOTAL = "create view total as select count(*) from events;"
@@ -167,6 +167,16 @@ def a_detached_subtree_leaves_the_types_of_its_root(sync):
                 + "insert into events_3 values (2, 20)")
     wait_for_problem(sync, "events_3 lacks the rows of public.events_5")
     sync.equal("events", "events_5")
+
+
+@full_scenario
+def a_truncate_of_the_root_needs_no_definition(sync):
+    sync.source(EVENTS + ROWS)
+    sync.start().equal("events")
+    truncate = change("t", None)[1]
+    truncate["source"]["table"] = "events"
+    sync.produce((None, truncate), topic="shop.public.events")
+    sync.expect("select count(*) from events", (0,))
 
 
 @full_scenario
