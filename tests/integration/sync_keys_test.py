@@ -119,7 +119,7 @@ def deletes_without_the_key_of_the_root_are_a_problem(sync):
 def a_generated_primary_key_is_a_problem(sync):
     sync.source("create table t(e text, k text generated always as (lower(e)) stored primary key)")
     sync.start()
-    wait_for_problem(sync, "the primary key of public.t has a generated column")
+    wait_for_problem(sync, "the key of public.t .k. has a generated column")
 
 
 @full_scenario
@@ -137,6 +137,17 @@ def a_partly_generated_key_is_a_problem_without_exact(sync):
 
 
 @full_scenario
+def a_full_identity_replaces_a_partly_generated_key(sync):
+    sync.source("""create table t(a int not null, e text not null,
+        k text not null generated always as (lower(e)) stored, unique (a, k));
+        alter table t replica identity using index t_a_k_key""")
+    sync.start(MIRROR)
+    wait_for_problem(sync, "the key of public.t .a, k. has a generated column")
+    sync.apply("t", "insert into t values (1, 'a')", "alter table t replica identity full",
+               "insert into t values (1, 'b'); update t set e = 'c' where e = 'a'")
+
+
+@full_scenario
 def a_mirror_builds_a_generated_primary_key(sync):
     sync.source("""create table t(a int, e text, k text generated always as (lower(e)) stored,
         primary key (a, k)); alter table t replica identity full; insert into t values (1, 'A')""")
@@ -150,7 +161,21 @@ def a_back_fill_without_a_key_is_a_problem_without_exact(sync):
         insert into t values (1)""")
     sync.start(source={"format": "debezium"}).equal("t")
     sync.source("alter table t alter v type int using v * 10")
-    wait_for_problem(sync, "has no key, so a back-fill may have repeated its rows")
+    wait_for_problem(sync, "has no key, so another load may have repeated its rows")
+
+
+@full_scenario
+def only_the_second_back_fill_without_a_key_is_a_problem(sync):
+    sync.source("""create table first(v int); alter table first replica identity full;
+        insert into first select generate_series(1, 5000)""")
+    sync.start(source={"format": "debezium"}).equal("first")
+    sync.source("""create table t(v int); alter table t replica identity full;
+        insert into t select generate_series(1, 5000)""")
+    sync.equal("t")
+    sync.streaming()
+    assert "problems" not in sync.weir.page("/health")
+    sync.source("alter table t alter v type int using v * 10")
+    wait_for_problem(sync, "table public.t has no key, so another load may have repeated")
 
 
 @full_scenario

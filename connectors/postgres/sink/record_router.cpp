@@ -49,6 +49,12 @@ std::vector<std::size_t> unique_columns_in(sink_row row, const target_table& tab
     return {};
 }
 
+keyless_row keyless_row_of(const weir_record& event) {
+    return {.writer = std::string(source_member(event, "name")) + "/" +
+                      std::string(source_member(event, "db")),
+            .marker = row_form(event.value).op() == 'r' ? source_member(event, "snapshot") : ""};
+}
+
 std::unexpected<database_error> lacks_old_row() {
     return bad_record(
         "the event has neither a key nor the old row; set REPLICA IDENTITY FULL in the source");
@@ -255,9 +261,8 @@ database_result<void> record_router::add_row(const routed& input, const weir_rec
         return queue(input, write, key);
     if (key.empty() && options_.keys != key_mode::none && input.feed.outline &&
         !input.feed.outline->is_exact)
-        tables_.notes().note_keyless_row(
-            *input.feed.noted,
-            value.op() == 'r' && source_member(input.record, "snapshot") == "incremental");
+        tables_.notes().note_keyless_row(*input.feed.noted, keyless_row_of(input.record),
+                                         input.record.timestamp_ms);
     const auto& old = moved_from != nullptr ? *moved_from : input.record;
     // Several rows may have a null in the columns of a unique index.
     const bool is_keyed = !key.empty() && !lacks_value(*row, key);

@@ -20,7 +20,7 @@ void read_schema_notes(const base::json::value& from, table_note& into) {
     const auto number = [](const base::json::value& each) {
         return static_cast<std::uint32_t>(each.integer().value_or(0));
     };
-    into.has_keyless_rows = from["keyless_rows"].is_true();
+    into.keyless = keyless_loads::from_json(from["keyless_loads"]);
     into.awaits_load = from["awaits_load"].is_true();
     into.was_filled = from["filled"].is_true();
     into.removed = from["removed"].string();
@@ -57,7 +57,7 @@ void write_schema_notes(const table_note& note, base::json::value& into) {
             members.set(key, value_of(each));
         if (!map.empty()) into.set(name, std::move(members));
     };
-    if (note.has_keyless_rows) into.set("keyless_rows", true);
+    if (!note.keyless.empty()) into.set("keyless_loads", note.keyless.json());
     if (note.awaits_load) into.set("awaits_load", true);
     if (note.was_filled) into.set("filled", true);
     if (!note.lost_columns.empty()) into.set("lost_columns", value::array_of(note.lost_columns));

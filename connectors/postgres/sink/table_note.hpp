@@ -5,6 +5,7 @@
 #include <set>
 
 #include "connectors/postgres/sink/column_history.hpp"
+#include "connectors/postgres/sink/keyless_loads.hpp"
 #include "connectors/postgres/sink/other_writers.hpp"
 #include "connectors/postgres/sink/written_columns.hpp"
 
@@ -59,11 +60,11 @@ struct table_note {
     std::optional<writer_times> other_writers = {};
     bool has_stream_rows = false;    // the sink has made this keyless table for a stream
     bool has_appended_view = false;  // the feed has added a view's rows to such a table
-    bool has_keyless_rows = false;   // that a back-fill would repeat
     bool awaits_load = false;        // the table has rows, but the feed has written none
     bool was_filled = false;         // the former rows are older than the sink's first load
     std::map<std::string, hidden_column> hidden_columns = {};  // that the sink wrote before
     written_columns written = {};
+    keyless_loads keyless = {};
     std::map<std::string, std::string> former_names = {};  // of columns, with their present ones
     column_history history = {};
     // The target table's OID and attnums at the last definition.

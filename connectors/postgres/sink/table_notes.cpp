@@ -335,11 +335,17 @@ database_result<void> table_notes::note_loaded_row(noted_table& table, std::int6
     return {};
 }
 
-void table_notes::note_keyless_row(noted_table& table, bool is_of_back_fill) {
-    if (!is_of_back_fill) return set(table, &table_note::has_keyless_rows);
-    if (!table.note.has_keyless_rows || !table.is_copy || !table.note.difference.empty()) return;
+void table_notes::note_keyless_row(noted_table& table, keyless_row row, std::int64_t record_ms) {
+    auto& note = table.note;
+    // An earlier release has noted no rows.
+    row.follows_rows = note.is_written ? record_ms > note.oldest_row_ms
+                                       : began_earlier_ && note.has_rows && !table.may_begin_load;
+    const auto before = note.keyless;
+    const bool repeats = note.keyless.add(row);
+    if (note.keyless != before) note_change(table);
+    if (!repeats || !table.is_copy || !note.difference.empty()) return;
     note_difference(table, "table " + table.stored.target.text() +
-                               " has no key, so a back-fill may have repeated its rows; give the "
+                               " has no key, so another load may have repeated its rows; give the "
                                "source's table a key or set format = \"exact\", delete the topic " +
                                table.stored.topic + ", reset its writer, ");
 }
@@ -586,7 +592,8 @@ void table_notes::start_anew(noted_table& table) {
     auto& note = table.note;
     note.is_written = note.has_skipped_delete = note.has_skipped_reload = false;
     note.has_former_rows = note.has_missed_changes = note.had_other_rows = false;
-    note.has_skipped_truncate = note.was_filled = note.has_keyless_rows = false;
+    note.has_skipped_truncate = note.was_filled = note.has_rows = false;
+    note.keyless = {};
     note.former_before_xid = 0;
     outdate_left_tables(table);
     for (auto each = note.hidden_columns.begin(); each != note.hidden_columns.end();)
@@ -692,6 +699,10 @@ database_result<void> table_notes::store(const topic_loads& loads) {
         table.note.is_reloading = false;
         changed_.insert(name);
         if (!lists_feed(loads.unfinished, table.stored)) mend(table);
+    }
+    for (auto& [name, each] : tables_) {
+        if (each.note.keyless.empty() || lists_feed(loads.loading, each.stored)) continue;
+        if (each.note.keyless.end_back_fills()) changed_.insert(name);
     }
     loads_ = loads;
     knows_loads_ = true;

@@ -78,8 +78,8 @@ class table_notes {
     void note_writer(noted_table& table, std::string writer, std::string origin);
     // Before the sink writes a row of a load that has no condition.
     database_result<void> note_loaded_row(noted_table& table, std::int64_t record_ms);
-    // For an event without `exact`, where no truncate precedes a back-fill.
-    void note_keyless_row(noted_table& table, bool is_of_back_fill);
+    // For an event without `exact`, where no truncate precedes a load.
+    void note_keyless_row(noted_table& table, keyless_row row, std::int64_t record_ms);
     // The sink's transforms have dropped a truncate of this time that begins a snapshot. `topic`
     // may be data::any_topic.
     void note_dropped_truncate(std::string_view topic, std::int64_t truncate_ms);

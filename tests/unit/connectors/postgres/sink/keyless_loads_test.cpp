@@ -1,0 +1,55 @@
+// Goal: every load but a writer's first counts as a repetition.
+// Method: sequences of snapshot markers, with a restart after each row.
+#include "connectors/postgres/sink/keyless_loads.hpp"
+
+#include <gtest/gtest.h>
+
+#include <utility>
+
+namespace weir::connectors::postgres {
+namespace {
+
+class keyless_table : public testing::Test {
+  protected:
+    bool repeats(const std::vector<std::string_view>& markers, const std::string& writer = "a") {
+        bool out = false;
+        for (const auto each : markers) {
+            out |= loads.add({writer, each, std::exchange(has_rows, true)});
+            loads = keyless_loads::from_json(loads.json());
+        }
+        return out;
+    }
+
+    keyless_loads loads;
+    bool has_rows = false;
+};
+
+TEST_F(keyless_table, a_second_snapshot_repeats_even_a_single_row) {
+    EXPECT_FALSE(repeats({"first", "true", "last_in_data_collection", "true", ""}));
+    EXPECT_TRUE(repeats({"last"}));
+}
+
+TEST_F(keyless_table, a_snapshot_that_starts_over_repeats_rows) {
+    EXPECT_FALSE(repeats({"first", "true"}));
+    EXPECT_TRUE(repeats({"first"}));
+}
+
+TEST_F(keyless_table, only_a_second_back_fill_repeats_rows) {
+    EXPECT_FALSE(repeats({"incremental", "", "incremental"}));
+    EXPECT_TRUE(loads.end_back_fills());
+    EXPECT_TRUE(repeats({"incremental"}));
+}
+
+TEST_F(keyless_table, a_load_repeats_the_rows_of_an_earlier_release) {
+    has_rows = true;
+    EXPECT_TRUE(repeats({"incremental"}));
+}
+
+TEST_F(keyless_table, each_writer_has_its_own_first_load) {
+    EXPECT_FALSE(repeats({""}));
+    EXPECT_FALSE(repeats({"first", "last"}, "b"));
+    EXPECT_TRUE(repeats({"incremental"}));
+}
+
+}  // namespace
+}  // namespace weir::connectors::postgres
