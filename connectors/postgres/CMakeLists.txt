@@ -24,7 +24,8 @@ weir_connector(postgres
   COLD database/catalogue.cpp database/catalogue_publications.cpp database/catalogue_tables.cpp
   database/confined_dsn.cpp database/dsn.cpp database/failure.cpp database/open_transactions.cpp
   database/opening.cpp database/session.cpp sink/cautions.cpp sink/check.cpp
-  sink/column_history.cpp sink/later_columns.cpp sink/plan_draft.cpp sink/rename_plan.cpp
+  sink/column_history.cpp sink/later_columns.cpp sink/table_clearing.cpp
+  sink/plan_draft.cpp sink/rename_plan.cpp
   sink/evolution.cpp sink/parent_names.cpp
   sink/evolution_plan.cpp sink/options.cpp sink/outline.cpp sink/record_shape.cpp
   sink/row_statement.cpp sink/target_database.cpp sink/target_table.cpp source/check.cpp

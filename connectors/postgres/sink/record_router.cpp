@@ -118,15 +118,15 @@ database_result<void> record_router::add_event(const weir_record& record, std::s
     const routed input{record, index, **feed};
     if (op == 'r' && !has_header(record, data::partial_load_header)) {
         auto noted = tables_.notes().note_loaded_row(*input.feed.noted, record.timestamp_ms);
-        if (noted) noted = tables_.begin_load(input.feed);
+        if (noted) noted = clearing_.begin_load(input.feed);
         if (!noted) return noted;
     }
     if (op == 's') {
         auto defined = schema_.define(input.feed, record);
         const bool is_of_snapshot = source_member(record, "snapshot") == "true";
-        return defined && is_of_snapshot ? tables_.begin_load(input.feed) : defined;
+        return defined && is_of_snapshot ? clearing_.begin_load(input.feed) : defined;
     }
-    if (op == 't') return tables_.truncate(input.feed, record);
+    if (op == 't') return clearing_.truncate(input.feed, record);
     if (op != 'd') return add_row(input, nullptr);
     if (!has_header(record, "__debezium.newkey") || options_.inserts == insert_mode::insert)
         return add_delete(input);

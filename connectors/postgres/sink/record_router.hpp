@@ -5,6 +5,7 @@
 #include <chrono>
 
 #include "connectors/postgres/sink/schema_follower.hpp"
+#include "connectors/postgres/sink/table_clearing.hpp"
 
 namespace weir::connectors::postgres {
 
@@ -13,9 +14,13 @@ class record_router {
     // The index of a record that an earlier put() accepted.
     static constexpr std::size_t earlier_record = SIZE_MAX;
 
-    record_router(table_set& tables, schema_follower& schema, const sink_options& options,
-                  sdk::host host)
-        : tables_(tables), schema_(schema), options_(options), host_(host) {}
+    record_router(target_database& database, table_set& tables, schema_follower& schema,
+                  const sink_options& options, sdk::host host)
+        : tables_(tables),
+          schema_(schema),
+          clearing_(database, tables, options, host),
+          options_(options),
+          host_(host) {}
 
     // The record must live until end_batch(), which follows the flush of all tables.
     database_result<void> add(const weir_record& record, std::size_t index);
@@ -62,6 +67,7 @@ class record_router {
 
     table_set& tables_;
     schema_follower& schema_;
+    table_clearing clearing_;
     const sink_options& options_;
     sdk::host host_;
     connect::data::arena memory_;

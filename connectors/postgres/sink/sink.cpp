@@ -40,7 +40,7 @@ postgres_sink::postgres_sink(sdk::host host, const sdk::settings& given)
       tolerates_(given.tolerates_bad_records()),
       tables_(database_, options_, host, tolerates_),
       schema_(database_, tables_, options_, host),
-      router_(tables_, schema_, options_, host) {}
+      router_(database_, tables_, schema_, options_, host) {}
 
 // The task connects later, when request_stop() can interrupt it.
 sdk::outcome postgres_sink::create(sdk::host host, const sdk::settings& given, weir_sink_wish& wish,

@@ -82,6 +82,9 @@ class table_set {
     database_result<void> find_note(table_feed& feed);
     // Whether other source tables also write to the feed's table.
     bool is_shared(const table_feed& feed) const;
+    // Another sink whose rows the table has too; empty if there is none.
+    database_result<std::string> shard_of(const table_feed& feed) const;
+    database_result<bool> has_no_rows(const sink_table& table);
     // Whether a stored definition has a parent of this name.
     bool is_parent(const target_name& name);
     // Is called with a violated constraint; see writer_options::make_way.
@@ -108,9 +111,10 @@ class table_set {
     database_result<void> redefine(table_feed& feed, std::string definition);
     // Before the commit; see later_columns.
     database_result<void> drop_unused_columns(table_feed& feed);
-    // Before a row of a load that has no condition.
-    database_result<void> begin_load(table_feed& feed);
-    database_result<void> truncate(table_feed& feed, const weir_record& record);
+    // Deletes the table's rows if the feed awaits a truncate.
+    database_result<void> finish_truncate(table_feed& feed);
+    // Fails if the feed's table is the one that its source reads.
+    database_result<void> refuse_loop(const table_feed& feed, const weir_record& record);
 
     database_result<void> flush(sink_table& table);
     database_result<void> flush_all();
@@ -123,14 +127,9 @@ class table_set {
     database_result<void> end_transaction();
 
   private:
-    // Another sink whose rows the table has too; empty if there is none.
-    database_result<std::string> shard_of(const table_feed& feed) const;
     table_feed& add_feed(stored_table stored, bool has_events);
-    database_result<void> refuse_loop(const table_feed& feed, const weir_record& record);
     bool may_have_other_parent(const table_outline& partition);
     database_result<std::optional<target_table>> parent_for(const table_outline& outline);
-    database_result<void> finish_truncate(table_feed& feed);
-    database_result<bool> has_no_rows(const sink_table& table);
     database_result<bool> has_only_own_rows(const sink_table& table);
     key_change key_change_for(const table_feed& feed, const weir_record& record,
                               bool is_empty) const;
