@@ -139,12 +139,15 @@ def a_partly_generated_key_is_a_problem_without_exact(sync):
 @full_scenario
 def a_full_identity_replaces_a_partly_generated_key(sync):
     sync.source("""create table t(a int not null, e text not null,
-        k text not null generated always as (lower(e)) stored, unique (a, k));
-        alter table t replica identity using index t_a_k_key""")
+        k text not null generated always as (lower(e)) stored, unique (a, k), unique (a, e));
+        alter table t replica identity using index t_a_k_key;
+        create table fine(a int primary key, k int not null generated always as (a) stored,
+        unique (a, k)); alter table fine replica identity using index fine_a_k_key""")
     sync.start(MIRROR)
     wait_for_problem(sync, "the key of public.t .a, k. has a generated column")
     sync.apply("t", "insert into t values (1, 'a')", "alter table t replica identity full",
                "insert into t values (1, 'b'); update t set e = 'c' where e = 'a'")
+    sync.until(lambda: "generated column" not in sync.weir.page("/health"), "the problem ends")
 
 
 @full_scenario
@@ -161,7 +164,17 @@ def a_back_fill_without_a_key_is_a_problem_without_exact(sync):
         insert into t values (1)""")
     sync.start(source={"format": "debezium"}).equal("t")
     sync.source("alter table t alter v type int using v * 10")
-    wait_for_problem(sync, "has no key, so another load may have repeated its rows")
+    wait_for_problem(sync, "has rows without a key, which a load may have repeated")
+
+
+@full_scenario
+def a_back_fill_of_null_keys_is_a_problem_without_exact(sync):
+    sync.both("create table t(u int unique, v int); alter table t replica identity full")
+    sync.source("insert into t values (1, 1), (null, 2), (null, 3)")
+    sync.start(source={"format": "debezium"}).equal("t")
+    assert "problems" not in sync.weir.page("/health")
+    sync.source("alter table t alter v type int using v * 10")
+    wait_for_problem(sync, "has rows without a key")
 
 
 @full_scenario
@@ -175,7 +188,7 @@ def only_the_second_back_fill_without_a_key_is_a_problem(sync):
     sync.streaming()
     assert "problems" not in sync.weir.page("/health")
     sync.source("alter table t alter v type int using v * 10")
-    wait_for_problem(sync, "table public.t has no key, so another load may have repeated")
+    wait_for_problem(sync, "table public.t has rows without a key")
 
 
 @full_scenario

@@ -174,9 +174,12 @@ def a_truncate_of_the_root_needs_no_definition(sync):
     sync.source(EVENTS + ROWS)
     sync.start().equal("events")
     truncate = change("t", None)[1]
-    truncate["source"]["table"] = "events"
-    sync.produce((None, truncate), topic="shop.public.events")
-    sync.expect("select count(*) from events", (0,))
+    # With a null txId, the truncate begins a snapshot.
+    for transaction in 7, None:
+        truncate["source"].update(table="events", txId=transaction)
+        sync.produce((None, truncate), topic="shop.public.events")
+        sync.expect("select count(*) from events", (0,))
+        sync.target("insert into events values (1, 1)")
 
 
 @full_scenario

@@ -3,35 +3,29 @@
 namespace weir::connectors::postgres {
 
 bool keyless_loads::add(const keyless_row& row) {
-    using enum first_load;
-    // Rows without a known writer are from an earlier release.
-    const bool is_known = writers_.empty() || writers_.contains(row.writer);
-    auto& load = writers_.try_emplace(row.writer, ended).first->second;
-    if (row.marker.empty()) return false;
+    using enum origin;
     const auto kind = row.marker == "incremental" ? back_fill : snapshot;
-    const bool is_first = !is_known || !row.follows_rows;
-    const bool repeats = !is_first && (load != kind || row.marker.starts_with("first"));
-    if (is_first) load = kind;
-    if (row.marker.starts_with("last")) load = ended;
-    // In a topic with several partitions, such a row may arrive after the last one of its snapshot.
-    return repeats && row.marker != "true";
-}
-
-bool keyless_loads::end_back_fills() {
-    bool has_ended = false;
-    for (auto& [writer, load] : writers_) {
-        if (load != first_load::back_fill) continue;
-        load = first_load::ended;
-        has_ended = true;
+    // Rows without a known writer are from an earlier release, which may have begun this load.
+    const bool is_first =
+        !row.follows_rows || (!writers_.empty() && !writers_.contains(row.writer));
+    auto& known = writers_.try_emplace(row.writer, row.marker.empty() ? other : kind).first->second;
+    if (row.marker.empty()) {
+        // A later chunk may read the row of this change again.
+        if (known == back_fill) known = other;
+        return false;
     }
-    return has_ended;
+    if (is_first) known = kind;
+    const bool repeats = known != kind || row.begins_load || row.marker.starts_with("first");
+    if (row.marker.starts_with("last")) known = other;
+    // In a topic with several partitions, a row marked "true" may arrive after the last one.
+    return !is_first && repeats && (row.marker != "true" || row.begins_load);
 }
 
 keyless_loads keyless_loads::from_json(const base::json::value& from) {
     keyless_loads out;
     for (const auto& [writer, load] : from.members()) {
         if (load.string().size() == 1)
-            out.writers_[writer] = static_cast<first_load>(load.string().front());
+            out.writers_[writer] = static_cast<origin>(load.string().front());
     }
     return out;
 }

@@ -52,7 +52,8 @@ std::vector<std::size_t> unique_columns_in(sink_row row, const target_table& tab
 keyless_row keyless_row_of(const weir_record& event) {
     return {.writer = std::string(source_member(event, "name")) + "/" +
                       std::string(source_member(event, "db")),
-            .marker = row_form(event.value).op() == 'r' ? source_member(event, "snapshot") : ""};
+            .marker = row_form(event.value).op() == 'r' ? source_member(event, "snapshot") : "",
+            .begins_load = header_text(event, data::redefined_header) == data::all_rows};
 }
 
 std::unexpected<database_error> lacks_old_row() {
@@ -126,7 +127,10 @@ database_result<void> record_router::add_event(const weir_record& record, std::s
         const bool is_of_snapshot = source_member(record, "snapshot") == "true";
         return defined && is_of_snapshot ? clearing_.begin_load(input.feed) : defined;
     }
-    if (op == 't') return clearing_.truncate(input.feed, record);
+    if (op == 't') {
+        topic.truncate = {*feed, record.partition, record.offset, std::chrono::steady_clock::now()};
+        return clearing_.truncate(input.feed, record);
+    }
     if (op != 'd') return add_row(input, nullptr);
     if (!has_header(record, "__debezium.newkey") || options_.inserts == insert_mode::insert)
         return add_delete(input);
@@ -259,13 +263,13 @@ database_result<void> record_router::add_row(const routed& input, const weir_rec
     if (mapping.shape().has_null_key) write.is_fresh = false;
     if (!value.is_event() || options_.inserts == insert_mode::insert || keys == key_mode::kafka)
         return queue(input, write, key);
-    if (key.empty() && options_.keys != key_mode::none && input.feed.outline &&
+    // Several rows may have a null in the columns of a unique index.
+    const bool is_keyed = !key.empty() && !lacks_value(*row, key);
+    if (!is_keyed && options_.keys != key_mode::none && input.feed.outline &&
         !input.feed.outline->is_exact)
         tables_.notes().note_keyless_row(*input.feed.noted, keyless_row_of(input.record),
                                          input.record.timestamp_ms);
     const auto& old = moved_from != nullptr ? *moved_from : input.record;
-    // Several rows may have a null in the columns of a unique index.
-    const bool is_keyed = !key.empty() && !lacks_value(*row, key);
     if (is_keyed && moved_from == nullptr && keys != key_mode::record_value)
         return queue(input, write, key);
     const auto before = is_keyed && moved_from != nullptr ? mapping.key_of(old, tools_)
@@ -365,24 +369,37 @@ database_result<void> record_router::release(topic_state& topic) {
 
 database_result<void> record_router::release_deletes() {
     for (auto& [name, topic] : topics_) {
-        if (auto released = release(topic); !released) return released;
+        auto done = release(topic);
+        if (done && topic.truncate.is_overdue()) {
+            done = tables_.refresh(*topic.truncate.feed->table);
+            if (done) done = tables_.finish_truncate(*topic.truncate.feed);
+        }
+        if (!done) return done;
     }
     return {};
+}
+
+// Only `exact` has a definition after a truncate.
+bool record_router::last_truncate::is_overdue() const {
+    return is_waiting() && std::chrono::steady_clock::now() - since > create_wait;
 }
 
 bool record_router::has_overdue_deletes() const {
     const auto now = std::chrono::steady_clock::now();
     return std::ranges::any_of(topics_, [&](const auto& each) {
-        return each.second.held && now - each.second.held->since > create_wait;
+        const auto& topic = each.second;
+        return topic.truncate.is_overdue() || (topic.held && now - topic.held->since > create_wait);
     });
 }
 
 void record_router::hold_back(stored_offsets& offsets) const {
     for (const auto& [name, topic] : topics_) {
-        if (!topic.held) continue;
-        const auto found = offsets.find({name, topic.held->record.partition});
-        if (found != offsets.end())
-            found->second.next = std::min(found->second.next, topic.held->record.offset);
+        const auto hold = [&](std::int32_t partition, std::int64_t offset) {
+            const auto found = offsets.find({name, partition});
+            if (found != offsets.end()) found->second.next = std::min(found->second.next, offset);
+        };
+        if (topic.held) hold(topic.held->record.partition, topic.held->record.offset);
+        if (topic.truncate.is_waiting()) hold(topic.truncate.partition, topic.truncate.offset);
     }
 }
 

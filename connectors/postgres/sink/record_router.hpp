@@ -26,7 +26,8 @@ class record_router {
     database_result<void> add(const weir_record& record, std::size_t index);
     void end_batch();
 
-    // The delete of a key change waits for its create, so its offset must not be stored yet.
+    // The delete of a key change waits for its create, and a truncate may wait for a definition.
+    // Their offsets must not be stored yet.
     void hold_back(stored_offsets& offsets) const;
     bool has_overdue_deletes() const;
     database_result<void> release_deletes();
@@ -41,7 +42,17 @@ class record_router {
         table_feed* feed = nullptr;
         std::chrono::steady_clock::time_point since;
     };
+    struct last_truncate {
+        table_feed* feed = nullptr;
+        std::int32_t partition = 0;
+        std::int64_t offset = 0;
+        std::chrono::steady_clock::time_point since;
+
+        bool is_waiting() const { return feed != nullptr && feed->awaits_truncate; }
+        bool is_overdue() const;
+    };
     struct topic_state {
+        last_truncate truncate;
         std::optional<held_delete> held;
         connect::data::arena memory;  // of a delete that outlives its batch
         std::string deleted_key;      // if the previous record was a delete event

@@ -81,8 +81,8 @@ database_result<void> table_clearing::truncate(table_feed& feed, const weir_reco
     if (auto checked = tables_.refuse_loop(feed, record); !checked) return checked;
     // The definition that follows may take the name from a parent, which must keep its rows.
     feed.awaits_truncate = true;
-    const bool is_deferred =
-        !feed.outline && table.writer->table().is_partitioned && tables_.is_parent(table.name);
+    const bool is_deferred = is_reload && !feed.outline && table.writer->table().is_partitioned &&
+                             tables_.is_parent(table.name);
     return is_deferred ? database_result<void>() : tables_.finish_truncate(feed);
 }
 

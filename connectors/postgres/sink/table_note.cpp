@@ -21,6 +21,7 @@ void read_schema_notes(const base::json::value& from, table_note& into) {
         return static_cast<std::uint32_t>(each.integer().value_or(0));
     };
     into.keyless = keyless_loads::from_json(from["keyless_loads"]);
+    into.has_repeated_rows = from["repeated_rows"].is_true();
     into.awaits_load = from["awaits_load"].is_true();
     into.was_filled = from["filled"].is_true();
     into.removed = from["removed"].string();
@@ -58,6 +59,7 @@ void write_schema_notes(const table_note& note, base::json::value& into) {
         if (!map.empty()) into.set(name, std::move(members));
     };
     if (!note.keyless.empty()) into.set("keyless_loads", note.keyless.json());
+    if (note.has_repeated_rows) into.set("repeated_rows", true);
     if (note.awaits_load) into.set("awaits_load", true);
     if (note.was_filled) into.set("filled", true);
     if (!note.lost_columns.empty()) into.set("lost_columns", value::array_of(note.lost_columns));
@@ -220,6 +222,11 @@ std::string skipped_data(const stored_table& feed, const table_note& note,
                "if the topic has those results too, delete it and reset its writer; then " +
                reset;
     if (!note.difference.empty()) return note.difference + "then " + reset;
+    if (note.has_repeated_rows)
+        return table +
+               " has rows without a key, which a load may have repeated; give the source's table a "
+               "primary key or set format = \"exact\", delete the topic " +
+               feed.topic + ", reset its writer, and then " + reset;
     if (note.has_missed_changes)
         return table + " lacks the changes that the sink wrote to another table meanwhile; " +
                reset;

@@ -60,6 +60,7 @@ struct table_note {
     std::optional<writer_times> other_writers = {};
     bool has_stream_rows = false;    // the sink has made this keyless table for a stream
     bool has_appended_view = false;  // the feed has added a view's rows to such a table
+    bool has_repeated_rows = false;  // see keyless_loads
     bool awaits_load = false;        // the table has rows, but the feed has written none
     bool was_filled = false;         // the former rows are older than the sink's first load
     std::map<std::string, hidden_column> hidden_columns = {};  // that the sink wrote before

@@ -343,11 +343,7 @@ void table_notes::note_keyless_row(noted_table& table, keyless_row row, std::int
     const auto before = note.keyless;
     const bool repeats = note.keyless.add(row);
     if (note.keyless != before) note_change(table);
-    if (!repeats || !table.is_copy || !note.difference.empty()) return;
-    note_difference(table, "table " + table.stored.target.text() +
-                               " has no key, so another load may have repeated its rows; give the "
-                               "source's table a key or set format = \"exact\", delete the topic " +
-                               table.stored.topic + ", reset its writer, ");
+    if (repeats && table.is_copy) set(table, &table_note::has_repeated_rows);
 }
 
 void table_notes::find_former_rows(noted_table& table) {
@@ -592,7 +588,7 @@ void table_notes::start_anew(noted_table& table) {
     auto& note = table.note;
     note.is_written = note.has_skipped_delete = note.has_skipped_reload = false;
     note.has_former_rows = note.has_missed_changes = note.had_other_rows = false;
-    note.has_skipped_truncate = note.was_filled = note.has_rows = false;
+    note.has_skipped_truncate = note.was_filled = note.has_rows = note.has_repeated_rows = false;
     note.keyless = {};
     note.former_before_xid = 0;
     outdate_left_tables(table);
@@ -699,10 +695,6 @@ database_result<void> table_notes::store(const topic_loads& loads) {
         table.note.is_reloading = false;
         changed_.insert(name);
         if (!lists_feed(loads.unfinished, table.stored)) mend(table);
-    }
-    for (auto& [name, each] : tables_) {
-        if (each.note.keyless.empty() || lists_feed(loads.loading, each.stored)) continue;
-        if (each.note.keyless.end_back_fills()) changed_.insert(name);
     }
     loads_ = loads;
     knows_loads_ = true;

@@ -688,10 +688,6 @@ database_result<void> table_set::end_transaction() {
     savepoints_.has_committed = savepoints_.has_committed || !current_.empty();
     for (auto* each : std::exchange(current_, {})) {
         each->is_current = false;
-        // Only `exact` has a definition after a truncate.
-        for (auto* feed : each->feeds) {
-            if (auto done = finish_truncate(*feed); !done) return done;
-        }
         const bool has_deleted = std::exchange(each->has_deleted, false);
         for (auto* feed : each->feeds) {
             if (feed->noted == nullptr) continue;

@@ -5,6 +5,7 @@
 
 #include "base/text/lists.hpp"
 #include "base/time/clock.hpp"
+#include "connect/data/reload_headers.hpp"
 #include "connectors/postgres/database/copy_message.hpp"
 #include "connectors/postgres/source/events/record_key.hpp"
 #include "connectors/postgres/source/events/record_names.hpp"
@@ -76,7 +77,8 @@ void stream_events::attach(replication& stream, sql_session& catalogue,
     first_tables_.emplace();
     tables_.clear();
     last_relation_ = nullptr;
-    for (const auto* each : captured_tables(opened.captured.tables, opened.captured.via_root))
+    via_root_ = opened.captured.via_root;
+    for (const auto* each : captured_tables(opened.captured.tables, via_root_))
         captured_.insert(each->of.id);
     reached_.system_id = opened.at.system_id;
     reached_.database = opened.at.database;
@@ -372,8 +374,13 @@ void stream_events::write_chunk(lsn at, std::uint32_t transaction_id) {
                               : "";
     if (with_.exact != nullptr) return with_.exact->watermark(*backfill_, place, excluded);
     const transaction_context blocking = {.id = transaction_id, .committed_us = now_us_};
+    // Nothing else tells a copy that these rows may repeat those that it has.
+    const bool begins_keyless_table = !rows.empty() && chunk->begins_table && !chunk->is_partial &&
+                                      !(chunk->of->is_leaf && via_root_) &&
+                                      record_key(chunk->of->of, with_.settings->events).empty();
     for (std::size_t index = 0; index < rows.size(); ++index) {
         place.excluded = index == 0 ? std::string_view(excluded) : "";
+        place.redefined = index == 0 && begins_keyless_table ? connect::data::all_rows : "";
         place.snapshot = backfill_->marker(index);
         const bool is_blocking = place.snapshot != snapshot_marker::incremental;
         (void)with_.writer->row(rows[index], is_blocking ? &blocking : nullptr, place);
@@ -433,6 +440,7 @@ std::optional<open_failure> stream_events::describe(const pgoutput::relation_mes
                 .identity_key = (*live)->identity_key,
                 .unique_key = (*live)->unique_key,
                 .generated = (*live)->generated,
+                .unique_indexes = &(*live)->unique_indexes,
                 .keeps_dropped_key = with_.exact == nullptr};
     }
     view.keeps_constraints = with_.settings->events.avro_keys || with_.settings->events.avro_values;

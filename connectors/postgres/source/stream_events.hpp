@@ -128,6 +128,7 @@ class stream_events {
     pgoutput::relation_cache relations_;
     std::unique_ptr<backfill> backfill_;
     bool saw_watermark_ = false;
+    bool via_root_ = false;
     bool ends_batch_ = false;  // the current transaction has a signal, or begins a blocking read
     key_collisions collisions_;
     replication* stream_ = nullptr;

@@ -108,14 +108,21 @@ places in_order(places marked, const places& index, const places& before) {
     return marked;
 }
 
-// Whether `key` is what remains of the index without its generated columns. It is not unique.
-bool is_published_part(const places& key, std::span<const std::string> index,
-                       const known_columns& columns, const catalogue_view& live) {
-    std::vector<std::string> rest(index.begin(), index.end());
+// Whether `key` is only what remains of a unique index without its generated columns.
+bool is_published_part(const places& key, const known_columns& columns,
+                       const catalogue_view& live) {
+    if (live.unique_indexes == nullptr) return false;
     const auto is_generated = [&](const std::string& name) {
         return std::ranges::count(live.generated, name) > 0;
     };
-    return std::erase_if(rest, is_generated) > 0 && are_the_same(key, columns.find(rest));
+    bool is_part = false;
+    for (auto [index, names] : *live.unique_indexes) {
+        const bool has_generated = std::erase_if(names, is_generated) > 0;
+        if (!are_the_same(key, columns.find(names))) continue;
+        if (!has_generated) return false;
+        is_part = true;
+    }
+    return is_part;
 }
 
 void choose_key(relation& into, const relation_message& said, const known_columns& columns,
@@ -123,9 +130,7 @@ void choose_key(relation& into, const relation_message& said, const known_column
     const auto primary = columns.find(live.primary_key);
     const bool keeps_key = live.keeps_dropped_key || !live.primary_key.empty();
     auto earlier = before != nullptr && keeps_key ? key_of(*before, into) : places();
-    if (is_published_part(earlier, live.primary_key, columns, live) ||
-        is_published_part(earlier, live.unique_key, columns, live))
-        earlier.clear();
+    if (is_published_part(earlier, columns, live)) earlier.clear();
     const bool was_told =
         before != nullptr && std::ranges::any_of(before->columns, &column::in_key);
     if (into.identity == replica_identity::by_default) {

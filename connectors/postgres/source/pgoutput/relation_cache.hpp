@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <span>
 #include <string>
@@ -24,6 +25,7 @@ struct catalogue_view {
     std::span<const std::string> identity_key;
     std::span<const std::string> unique_key;
     std::span<const std::string> generated = {};
+    const std::map<oid, std::vector<std::string>>* unique_indexes = nullptr;
     // Completes the aliases of the relation's columns; may be empty.
     std::function<void(relation&)> add_aliases = {};
     // A key that the catalogue no longer has stays the key.

@@ -102,6 +102,22 @@ class capture_judgement {
                std::ranges::count(table.of.columns, generated, &column::name);
     }
 
+    std::vector<string> record_key_of(const table_facts& table) const {
+        std::vector<string> out;
+        for (const auto place : record_key(table.of, settings_.events))
+            out.push_back(table.of.columns[place].name);
+        return out;
+    }
+
+    static bool is_unique(const table_facts& table, const std::vector<string>& key) {
+        const auto is_in_key = [&](const string& name) {
+            return std::ranges::count(key, name) > 0;
+        };
+        return std::ranges::any_of(table.unique_indexes, [&](const auto& index) {
+            return std::ranges::all_of(index.second, is_in_key);
+        });
+    }
+
     // Postgres sends the rest of such a key as the whole one.
     void judge_generated_key(const table_facts& table) {
         const auto identity = table.of.identity;
@@ -111,6 +127,11 @@ class capture_judgement {
         const auto count = std::ranges::count_if(
             key, [&](const string& name) { return is_unpublished(table, name); });
         if (count == 0) return;
+        const auto is_sent = [&](const string& name) { return std::ranges::count(key, name) > 0; };
+        const auto record = record_key_of(table);
+        // message.key.columns may name other columns.
+        const bool is_of_identity = std::ranges::all_of(record, is_sent);
+        if (is_of_identity && is_unique(table, record)) return;
         const auto remedy = "run ALTER TABLE " + sql_name(table.of) + " REPLICA IDENTITY FULL" +
                             (table.kind == 'p' ? ", also for each partition" : "");
         const auto cause = "the key of " + table.name() + " (" + base::join(key, ", ") +
@@ -120,12 +141,7 @@ class capture_judgement {
                              cause + "a copy misses updates and deletes; " + remedy +
                                  ", and then `weir snapshot`",
                              run_effect::problem);
-        if (count == std::ssize(key)) return;
-        // message.key.columns may name other columns.
-        const auto is_in_key = [&](std::uint16_t place) {
-            return std::ranges::count(key, table.of.columns[place].name) > 0;
-        };
-        if (!std::ranges::all_of(record_key(table.of, settings_.events), is_in_key)) return;
+        if (count == std::ssize(key) || !is_of_identity) return;
         out_.warn("tables",
                   cause +
                       "different rows have the same record key, and a copy or compaction "
@@ -139,17 +155,11 @@ class capture_judgement {
         const auto* root = published_root(table);
         const auto& named = root != nullptr ? *root : table;
         if (table.kind == 'p' || !named.captured) return;
-        std::vector<string> key;
-        for (const auto place : record_key(named.of, settings_.events))
-            key.push_back(named.of.columns[place].name);
+        const auto key = record_key_of(named);
         const auto is_in_key = [&](const string& name) {
             return std::ranges::count(key, name) > 0;
         };
-        const auto is_covered = [&](const auto& index) {
-            return std::ranges::all_of(index.second, is_in_key);
-        };
-        if (!key.empty() && !named.primary_key.empty() &&
-            std::ranges::none_of(named.unique_indexes, is_covered))
+        if (!key.empty() && !named.primary_key.empty() && !is_unique(named, key))
             out_.warn("message.key.columns",
                       "no unique index of " + named.name() + " covers its record key (" +
                           base::join(key, ", ") +

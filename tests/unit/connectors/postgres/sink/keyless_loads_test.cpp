@@ -1,5 +1,6 @@
 // Goal: every load but a writer's first counts as a repetition.
-// Method: sequences of snapshot markers, with a restart after each row.
+// Method: sequences of snapshot markers, with a restart after each row. "header" stands for the
+// first row of a back-fill.
 #include "connectors/postgres/sink/keyless_loads.hpp"
 
 #include <gtest/gtest.h>
@@ -14,7 +15,8 @@ class keyless_table : public testing::Test {
     bool repeats(const std::vector<std::string_view>& markers, const std::string& writer = "a") {
         bool out = false;
         for (const auto each : markers) {
-            out |= loads.add({writer, each, std::exchange(has_rows, true)});
+            out |= loads.add({writer, each == "header" ? "incremental" : each, each == "header",
+                              std::exchange(has_rows, true)});
             loads = keyless_loads::from_json(loads.json());
         }
         return out;
@@ -35,14 +37,23 @@ TEST_F(keyless_table, a_snapshot_that_starts_over_repeats_rows) {
 }
 
 TEST_F(keyless_table, only_a_second_back_fill_repeats_rows) {
-    EXPECT_FALSE(repeats({"incremental", "", "incremental"}));
-    EXPECT_TRUE(loads.end_back_fills());
+    EXPECT_FALSE(repeats({"header", "incremental"}));
+    EXPECT_TRUE(repeats({"header"}));
+}
+
+TEST_F(keyless_table, a_back_fill_may_repeat_a_concurrent_change) {
+    EXPECT_FALSE(repeats({"header", ""}));
     EXPECT_TRUE(repeats({"incremental"}));
 }
 
 TEST_F(keyless_table, a_load_repeats_the_rows_of_an_earlier_release) {
     has_rows = true;
-    EXPECT_TRUE(repeats({"incremental"}));
+    EXPECT_TRUE(repeats({"header"}));
+}
+
+TEST_F(keyless_table, the_load_of_an_earlier_release_may_continue) {
+    has_rows = true;
+    EXPECT_FALSE(repeats({"true", "last"}));
 }
 
 TEST_F(keyless_table, each_writer_has_its_own_first_load) {
