@@ -178,6 +178,16 @@ def a_back_fill_of_null_keys_is_a_problem_without_exact(sync):
 
 
 @full_scenario
+def a_second_snapshot_of_null_keys_is_a_problem_without_exact(sync):
+    sync.both("create table t(u int unique); alter table t replica identity full")
+    sync.source("insert into t values (1), (null), (null), (2)")
+    sync.start(source={"format": "debezium", "snapshot.mode": "always"}).equal("t")
+    assert "problems" not in sync.weir.page("/health")
+    sync.crash_weir()
+    wait_for_problem(sync, "has rows without a key")
+
+
+@full_scenario
 def only_the_second_back_fill_without_a_key_is_a_problem(sync):
     sync.source("""create table first(v int); alter table first replica identity full;
         insert into first select generate_series(1, 5000)""")
@@ -187,7 +197,7 @@ def only_the_second_back_fill_without_a_key_is_a_problem(sync):
     sync.equal("t")
     sync.streaming()
     assert "problems" not in sync.weir.page("/health")
-    sync.source("alter table t alter v type int using v * 10")
+    sync.source("delete from t where v < 4000; alter table t add w int default 1")
     wait_for_problem(sync, "table public.t has rows without a key")
 
 

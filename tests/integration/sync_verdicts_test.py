@@ -16,11 +16,14 @@ def cutover_compares_the_schemas(sync):
         add unique (a); alter type size rename value 's' to 'x'; alter sequence free increment 10;
         create view v as table t; alter table t enable row level security""")
     sync.target("alter table t add own int not null")
+    sync.both("create table c(id int primary key, t int references t deferrable)")
+    sync.target("alter table c disable trigger all")
     sync.start().streaming()
     text = sync.verb("cutover", 1)
     for part in ("missing: the target's public.t lacks the default of a", "the collation of b",
                  "the enum labels of c", "INCREMENT 10", "constraint t_a_key", "view public.v",
-                 "row security", "only the target's public.t has the required column own"):
+                 "row security", "only the target's public.t has the required column own",
+                 "disabled trigger that should enforce c_t_fkey"):
         assert part in text, (part, text)
 
 

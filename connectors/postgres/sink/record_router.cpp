@@ -10,8 +10,9 @@ namespace {
 namespace data = connect::data;
 using data::row_form;
 
-// Without cuts, the create of a key change may have come first, in another partition.
-constexpr auto create_wait = std::chrono::seconds(10);
+// Without cuts, the create of a key change may have come first, in another partition. Without
+// `exact`, no definition follows a truncate.
+constexpr auto hold_max = std::chrono::seconds(10);
 
 // The host puts the header on an empty record if the sink's transforms drop the truncate. A
 // transform that copies it to another topic has dealt with the truncate itself.
@@ -128,6 +129,7 @@ database_result<void> record_router::add_event(const weir_record& record, std::s
         return defined && is_of_snapshot ? clearing_.begin_load(input.feed) : defined;
     }
     if (op == 't') {
+        if (auto done = finish_truncate(topic); !done) return done;
         topic.truncate = {*feed, record.partition, record.offset, std::chrono::steady_clock::now()};
         return clearing_.truncate(input.feed, record);
     }
@@ -223,6 +225,21 @@ void record_router::note_columns(const routed& input, const row_mapping& mapping
                                        input.record.timestamp_ms);
 }
 
+void record_router::note_keyless_rows(const routed& input, const std::vector<std::size_t>& key,
+                                      bool is_keyed) {
+    auto& feed = input.feed;
+    if (options_.keys == key_mode::none || !feed.outline || feed.outline->is_exact) return;
+    if (is_keyed && feed.noted->note.keyless.empty()) return;
+    auto row = keyless_row_of(input.record);
+    // The first row of a load may have a key although later ones have a null in it.
+    const auto is_nullable = [&](std::size_t column) {
+        return !feed.table->writer->table().columns[column].is_required;
+    };
+    if (is_keyed && !(row.marker.starts_with("first") && std::ranges::any_of(key, is_nullable)))
+        return;
+    tables_.notes().note_keyless_row(*feed.noted, std::move(row), input.record.timestamp_ms);
+}
+
 database_result<void> record_router::add_row(const routed& input, const weir_record* moved_from) {
     const row_form value(input.record.value);
     if (data::is_null(value.row())) return bad_record("the event has no row");
@@ -265,10 +282,7 @@ database_result<void> record_router::add_row(const routed& input, const weir_rec
         return queue(input, write, key);
     // Several rows may have a null in the columns of a unique index.
     const bool is_keyed = !key.empty() && !lacks_value(*row, key);
-    if (!is_keyed && options_.keys != key_mode::none && input.feed.outline &&
-        !input.feed.outline->is_exact)
-        tables_.notes().note_keyless_row(*input.feed.noted, keyless_row_of(input.record),
-                                         input.record.timestamp_ms);
+    note_keyless_rows(input, key, is_keyed);
     const auto& old = moved_from != nullptr ? *moved_from : input.record;
     if (is_keyed && moved_from == nullptr && keys != key_mode::record_value)
         return queue(input, write, key);
@@ -367,28 +381,31 @@ database_result<void> record_router::release(topic_state& topic) {
     return {};
 }
 
-database_result<void> record_router::release_deletes() {
+database_result<void> record_router::finish_truncate(topic_state& topic) {
+    if (!topic.truncate.is_waiting()) return {};
+    auto& feed = *topic.truncate.feed;
+    auto done = tables_.refresh(*feed.table);
+    return done ? tables_.finish_truncate(feed) : done;
+}
+
+database_result<void> record_router::release_held() {
     for (auto& [name, topic] : topics_) {
         auto done = release(topic);
-        if (done && topic.truncate.is_overdue()) {
-            done = tables_.refresh(*topic.truncate.feed->table);
-            if (done) done = tables_.finish_truncate(*topic.truncate.feed);
-        }
+        if (done && topic.truncate.is_overdue()) done = finish_truncate(topic);
         if (!done) return done;
     }
     return {};
 }
 
-// Only `exact` has a definition after a truncate.
 bool record_router::last_truncate::is_overdue() const {
-    return is_waiting() && std::chrono::steady_clock::now() - since > create_wait;
+    return is_waiting() && std::chrono::steady_clock::now() - since > hold_max;
 }
 
-bool record_router::has_overdue_deletes() const {
+bool record_router::has_overdue_records() const {
     const auto now = std::chrono::steady_clock::now();
     return std::ranges::any_of(topics_, [&](const auto& each) {
         const auto& topic = each.second;
-        return topic.truncate.is_overdue() || (topic.held && now - topic.held->since > create_wait);
+        return topic.truncate.is_overdue() || (topic.held && now - topic.held->since > hold_max);
     });
 }
 

@@ -29,8 +29,8 @@ class record_router {
     // The delete of a key change waits for its create, and a truncate may wait for a definition.
     // Their offsets must not be stored yet.
     void hold_back(stored_offsets& offsets) const;
-    bool has_overdue_deletes() const;
-    database_result<void> release_deletes();
+    bool has_overdue_records() const;
+    database_result<void> release_held();
 
     std::uint64_t replaced_nuls() const { return values_.replaced_nuls(); }
     const std::string& column_without_zone() const { return values_.column_without_zone(); }
@@ -67,9 +67,11 @@ class record_router {
                                     topic_state& topic);
     database_result<void> add_tombstone(const weir_record& record, std::size_t index);
     void note_columns(const routed& input, const row_mapping& mapping);
+    void note_keyless_rows(const routed& input, const std::vector<std::size_t>& key, bool is_keyed);
     database_result<void> add_row(const routed& input, const weir_record* moved_from);
     database_result<void> add_delete(const routed& input);
     database_result<void> release(topic_state& topic);
+    database_result<void> finish_truncate(topic_state& topic);
     bool has_future_key(const routed& input) const;
     key_mode keys_for(const routed& input) const;
     database_result<row_mapping*> mapping_for(const routed& input);

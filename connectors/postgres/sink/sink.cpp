@@ -205,7 +205,7 @@ database_result<void> postgres_sink::settle(std::span<weir_result> results) {
 // Notices a restored target without waiting for the next record.
 database_result<void> postgres_sink::idle() {
     if (database_.is_in_transaction()) return database_.verify_offsets();
-    if (router_.has_overdue_deletes()) return commit_cut();
+    if (router_.has_overdue_records()) return commit_cut();
     if (filled_topics_ && (schema_.is_due() || *filled_topics_ != tables_.notes().filled_topics()))
         return commit_cut();
     if (auto same = database_.verify_offsets(); !same) return same;
@@ -226,9 +226,9 @@ sdk::outcome postgres_sink::commit(const weir_cut& cut) {
 
 database_result<void> postgres_sink::commit_cut() {
     auto done = database_.begin();
-    if (done && router_.has_overdue_deletes()) {
+    if (done && router_.has_overdue_records()) {
         tables_.report().rejected.clear();
-        done = router_.release_deletes();
+        done = router_.release_held();
         if (done) done = settle({});
     }
     if (!done) return done;

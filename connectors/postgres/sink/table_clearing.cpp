@@ -43,7 +43,10 @@ database_result<void> table_clearing::truncate(table_feed& feed, const weir_reco
         connect::data::begins_snapshot(connect::data::row_form(record.value).event());
     if (is_reload) tables_.notes().set(noted, &table_note::follows_truncate);
     if (options_.truncates && !noted.note.has_several_writers) tables_.notes().mend(noted);
-    if (!table.writer) return {};
+    if (!table.writer) {
+        if (noted.note.is_written) tables_.notes().start_anew(noted);
+        return {};
+    }
     if (options_.truncates && noted.note.has_several_writers && noted.note.is_written) {
         tables_.notes().set(noted, &table_note::has_skipped_reload);
         return {};

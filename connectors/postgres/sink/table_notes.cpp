@@ -337,9 +337,10 @@ database_result<void> table_notes::note_loaded_row(noted_table& table, std::int6
 
 void table_notes::note_keyless_row(noted_table& table, keyless_row row, std::int64_t record_ms) {
     auto& note = table.note;
+    const bool is_later = record_ms > note.oldest_row_ms || row.marker == "incremental";
     // An earlier release has noted no rows.
-    row.follows_rows = note.is_written ? record_ms > note.oldest_row_ms
-                                       : began_earlier_ && note.has_rows && !table.may_begin_load;
+    row.follows_rows =
+        note.is_written ? is_later : began_earlier_ && note.has_rows && !table.may_begin_load;
     const auto before = note.keyless;
     const bool repeats = note.keyless.add(row);
     if (note.keyless != before) note_change(table);

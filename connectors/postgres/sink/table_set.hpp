@@ -38,7 +38,7 @@ struct table_feed {
     bool has_definition = false;  // from a record of this task
     bool has_events = false;
     bool has_warned = false;
-    bool awaits_truncate = false;  // until its definition or its next row, for a while
+    bool awaits_truncate = false;  // until its definition or its next row, at most for 10 s
     // For schema_follower: what is left to do at a cut.
     bool is_placed = false;     // under its parents
     bool is_detached = false;   // for a row that its bound rejects

@@ -77,8 +77,7 @@ void stream_events::attach(replication& stream, sql_session& catalogue,
     first_tables_.emplace();
     tables_.clear();
     last_relation_ = nullptr;
-    via_root_ = opened.captured.via_root;
-    for (const auto* each : captured_tables(opened.captured.tables, via_root_))
+    for (const auto* each : captured_tables(opened.captured.tables, opened.captured.via_root))
         captured_.insert(each->of.id);
     reached_.system_id = opened.at.system_id;
     reached_.database = opened.at.database;
@@ -375,12 +374,12 @@ void stream_events::write_chunk(lsn at, std::uint32_t transaction_id) {
     if (with_.exact != nullptr) return with_.exact->watermark(*backfill_, place, excluded);
     const transaction_context blocking = {.id = transaction_id, .committed_us = now_us_};
     // Nothing else tells a copy that these rows may repeat those that it has.
-    const bool begins_keyless_table = !rows.empty() && chunk->begins_table && !chunk->is_partial &&
-                                      !(chunk->of->is_leaf && via_root_) &&
-                                      record_key(chunk->of->of, with_.settings->events).empty();
+    if (chunk != nullptr && chunk->begins_table)
+        begins_keyless_load_ = chunk->of && !chunk->is_partial &&
+                               record_key(chunk->of->of, with_.settings->events).empty();
     for (std::size_t index = 0; index < rows.size(); ++index) {
         place.excluded = index == 0 ? std::string_view(excluded) : "";
-        place.redefined = index == 0 && begins_keyless_table ? connect::data::all_rows : "";
+        place.redefined = std::exchange(begins_keyless_load_, false) ? connect::data::all_rows : "";
         place.snapshot = backfill_->marker(index);
         const bool is_blocking = place.snapshot != snapshot_marker::incremental;
         (void)with_.writer->row(rows[index], is_blocking ? &blocking : nullptr, place);

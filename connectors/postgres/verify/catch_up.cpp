@@ -146,7 +146,9 @@ database_result<void> catch_up::wait_for_sink() {
         if (!sessions) return std::unexpected(sessions.error());
         std::string reason = "the sink has not caught up";
         if (sessions->empty())
-            reason += " and has no session in the target: it may have failed or be paused";
+            reason +=
+                " and has no session in the target: it may have failed, be paused, or be waiting "
+                "to retry";
         if (auto paused = pause(reason); !paused) return paused;
     }
     return std::unexpected(database_error{.text = "the sink's lag is unknown: " + state.reason});

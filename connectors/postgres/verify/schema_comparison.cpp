@@ -59,15 +59,16 @@ UNION ALL SELECT CASE WHEN indisvalid THEN 'index' ELSE 'invalid index' END, x.r
   FROM pg_index JOIN own ON indrelid = own.oid JOIN pg_class x ON x.oid = indexrelid
   WHERE NOT EXISTS (SELECT FROM pg_constraint WHERE conindid = x.oid AND conrelid = own.oid)
 UNION ALL SELECT DISTINCT CASE tgenabled WHEN 'D' THEN 'disabled ' WHEN 'R' THEN 'replica ' ELSE ''
-  END || 'trigger', CASE WHEN tgisinternal THEN 'of a constraint' ELSE tgname::text END,
+  END || 'trigger', CASE WHEN tgisinternal THEN (SELECT 'that should enforce ' || conname
+    FROM pg_constraint WHERE oid = tgconstraint) ELSE tgname::text END,
   CASE WHEN NOT tgisinternal THEN tgenabled::text || replace(
     substring(pg_get_triggerdef(g.oid, true) FROM ' (?:BEFORE|AFTER) .*'),
     ' ON ' || tgrelid::regclass, '') END
   FROM pg_trigger g JOIN own ON tgrelid = own.oid WHERE NOT tgisinternal OR tgenabled <> 'O'
 UNION ALL SELECT CASE ev_enabled WHEN 'D' THEN 'disabled rule' ELSE 'rule' END, rulename::text, NULL
   FROM pg_rewrite JOIN own ON ev_class = own.oid
-UNION ALL SELECT 'row security', CASE WHEN relforcerowsecurity THEN 'FORCE' ELSE 'ENABLE' END, NULL
-  FROM own WHERE relrowsecurity
+UNION ALL SELECT 'row security', 'ENABLE', NULL FROM own WHERE relrowsecurity
+UNION ALL SELECT 'row security', 'FORCE', NULL FROM own WHERE relrowsecurity AND relforcerowsecurity
 UNION ALL SELECT 'policy', polname || CASE WHEN $2::bool THEN ' with the conditions ' || left(md5(
   concat(polcmd, polpermissive, polroles::regrole[], pg_get_expr(polqual, polrelid), '/',
          pg_get_expr(polwithcheck, polrelid))), 6) ELSE '' END, NULL
@@ -83,7 +84,7 @@ ORDER BY 1, 2)";
 constexpr auto database_objects_query = R"(
 SELECT kind, name, NULL AS sql FROM (
   SELECT 'view' AS kind, oid::regclass || CASE WHEN $1::bool AND oid >= 16384
-    THEN ' with the query ' || left(md5(concat(pg_get_viewdef(oid), reloptions)), 6) ELSE ''
+    THEN ' with the query and options ' || left(md5(concat(pg_get_viewdef(oid), reloptions)), 6) ELSE ''
     END AS name, oid, relnamespace AS space FROM pg_class WHERE relkind IN ('v', 'm')
   UNION ALL SELECT 'type', oid::regtype || coalesce(' DEFAULT ' || typdefault, '')
     || CASE WHEN typnotnull THEN ' NOT NULL' ELSE '' END, oid,
@@ -247,6 +248,7 @@ class schema_comparison {
                                                                               : " lacks the ";
             text += each.string("kind") + " of " + name + ": the source has ";
             text += each.string("sql") + ", and the target " + copy->second->string("sql");
+            if (copy->second->text("sql") == "a sequence") text += " that the column owns";
             if (each.text("kind") == "primary key")
                 text = "column " + name + " of " + table.text() +
                        " is in the primary key only in the " +

@@ -144,7 +144,7 @@ class capture_judgement {
         if (count == std::ssize(key) || !is_of_identity) return;
         out_.warn("tables",
                   cause +
-                      "different rows have the same record key, and a copy or compaction "
+                      "different rows may have the same record key, and a copy or compaction "
                       "keeps only one; " +
                       remedy + ", and name unique columns in message.key.columns",
                   run_effect::problem);
