@@ -5,7 +5,9 @@
 #include "base/json/escape.hpp"
 #include "base/text/ascii.hpp"
 #include "base/text/base64.hpp"
+#include "base/text/md5.hpp"
 #include "base/text/numbers.hpp"
+#include "base/text/uuid_text.hpp"
 #include "connect/data/column_types.hpp"
 
 namespace weir::connect::data {
@@ -26,11 +28,21 @@ bool toast_placeholder::is_character_codes(const weir_value& array) const {
     return std::ranges::equal(items(array), text(), is_code);
 }
 
+// An array of UUIDs holds the UUID of version 3 that Java derives from the placeholder.
+bool toast_placeholder::is_uuid(const weir_value& item) const {
+    const auto given = item.kind == WEIR_STRING ? data::text(item) : "";
+    if (given.size() != 36 || given[14] != '3') return false;
+    auto bytes = base::md5(text());
+    bytes[6] = static_cast<char>((bytes[6] & 0x0f) | 0x30);
+    bytes[8] = static_cast<char>((bytes[8] & 0x3f) | 0x80);
+    return given == base::uuid_text(bytes);
+}
+
 bool toast_placeholder::matches(const weir_value& value) const {
     if (value.kind == WEIR_STRING)
         return std::ranges::find(forms_, data::text(value)) != forms_.end();
     if (value.kind != WEIR_ARRAY && value.kind != WEIR_MAP) return false;
-    if (value.count == 1) return matches(value.of.items[0]);
+    if (value.count == 1) return matches(value.of.items[0]) || is_uuid(value.of.items[0]);
     return value.kind == WEIR_ARRAY && is_character_codes(value);
 }
 

@@ -19,6 +19,7 @@ class toast_placeholder {
 
   private:
     bool is_character_codes(const weir_value& array) const;
+    bool is_uuid(const weir_value& item) const;
 
     std::array<std::string, 5> forms_;  // as text, as the encodings of a bytea, as an hstore
 };

@@ -1,11 +1,10 @@
 #include "connect/registry/core/guid.hpp"
 
-#include <openssl/evp.h>
-
 #include <array>
 
 #include "base/bytes.hpp"
 #include "base/endian.hpp"
+#include "base/text/md5.hpp"
 #include "base/text/uuid_text.hpp"
 
 namespace weir::connect::registry::core {
@@ -18,12 +17,7 @@ std::string compute_guid(const stored_schema& schema) {
         input.append(each.name).append(each.subject).append(base::as_text(version));
     }
     input += schema.annotations;
-    std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
-    // OpenSSL in FIPS mode has no MD5. GUIDs then differ from Confluent's, but remain distinct.
-    for (const auto* algorithm : {EVP_md5(), EVP_sha256()})
-        if (EVP_Digest(input.data(), input.size(), digest.data(), nullptr, algorithm, nullptr) == 1)
-            break;
-    return base::uuid_text({reinterpret_cast<const char*>(digest.data()), 16});
+    return base::uuid_text(base::md5(input));
 }
 
 }  // namespace weir::connect::registry::core

@@ -1,4 +1,4 @@
-// guid: Confluent's GUID of a schema (../FORMAT.md). The gateway to OpenSSL's MD5. Pure.
+// guid: Confluent's GUID of a schema (../FORMAT.md). Pure.
 #pragma once
 
 #include "connect/registry/core/state.hpp"

@@ -111,6 +111,7 @@ TEST(captured_columns, are_not_computed_from_an_unchanged_toast_value) {
         {"?", R"("__debezium_unavailable_value")"},
         {"y", R"("X19kZWJleml1bV91bmF2YWlsYWJsZV92YWx1ZQ==")"},
         {"[u", R"(["__debezium_unavailable_value"])"},
+        {"[u", R"(["b68a35a7-17ad-35b3-af2a-ae46edb4545a"])"},
         {"j", R"("{\"__debezium_unavailable_value\":\"__debezium_unavailable_value\"}")"},
         {"[i;p(2)ab", "[97,98]"}};
     for (const auto& [type, value] : placeholders) {
