@@ -5,6 +5,7 @@
 #include "base/text/ascii.hpp"
 #include "base/text/utf8.hpp"
 #include "connect/converters/avro_input.hpp"
+#include "connect/converters/default_text.hpp"
 #include "connect/converters/json_tree.hpp"
 #include "connect/converters/json_values.hpp"
 
@@ -143,7 +144,7 @@ void value_decoder::take_avro(const avro_record& read) {
 const schema_pointer& value_decoder::types_of(const data::schema& schema) {
     auto& known = by_struct_[&schema];
     if (!known) [[unlikely]]
-        known = std::make_shared<row_schema>(data::types_of(schema));
+        known = std::make_shared<row_schema>(types_with_initials(schema));
     return known;
 }
 
@@ -285,7 +286,8 @@ bool value_decoder::use_schema(std::string_view text, data::arena& memory) {
         const bool is_empty = tree.kind == WEIR_MAP && tree.count == 0;
         connect_schema made{.is_valid = schema != nullptr || is_struct || is_empty};
         if (schema != nullptr && schema->type == WEIR_STRUCT)
-            made.row = std::make_shared<row_schema>(data::types_of(*schema), std::string(text));
+            made.row =
+                std::make_shared<row_schema>(types_with_initials(*schema), std::string(text));
         known = by_text_.emplace(text, std::move(made)).first;
     }
     out_.schema = known->second.row;

@@ -9,7 +9,6 @@
 #include "connect/converters/json_tree.hpp"
 #include "connect/converters/json_writer.hpp"
 #include "connect/converters/time_text.hpp"
-#include "connect/data/column_types.hpp"
 #include "connect/data/decimal.hpp"
 
 namespace weir::connect::converters {
@@ -92,6 +91,20 @@ std::expected<avro::program, std::string> program_of_defaults(avro::schema& sche
 }
 
 }  // namespace
+
+data::row_types types_with_initials(const data::schema& schema) {
+    auto out = data::types_of(schema);
+    const auto& row = data::row_of(schema);
+    data::arena memory;
+    for (const auto& each : std::span(row.fields, row.field_count)) {
+        if (each.schema->initial == nullptr) continue;
+        auto typed = *each.schema->initial;
+        typed.schema = each.schema;
+        if (const auto text = text_of({*each.schema, typed, json_tree_of(typed, memory)}))
+            out.initials.push_back(std::string(data::view(each.name)) + '\n' + *text);
+    }
+    return out;
+}
 
 // The defaults are decoded like those of an older record, so that both get the same values.
 void add_default_texts(avro::schema& schema) {

@@ -93,13 +93,18 @@ encoding encoding_of(const schema& of) {
     return encoding::untyped;
 }
 
-row_types types_of(const schema& of) {
+const schema& row_of(const schema& of) {
     const auto after = field_index(of, "after");
     const auto source = field_index(of, "source");
     const bool is_event = after && field_index(of, "op") && source &&
                           of.fields[*source].schema->type != WEIR_STRING &&
                           of.fields[*after].schema->type == WEIR_STRUCT;
-    const auto& row = is_event ? *of.fields[*after].schema : of;
+    return is_event ? *of.fields[*after].schema : of;
+}
+
+row_types types_of(const schema& of) {
+    const auto& row = row_of(of);
+    const bool is_event = &row != &of;
     row_types out;
     for (const auto& each : std::span(row.fields, row.field_count))
         out.columns.push_back({std::string(view(each.name)), column_type_of(*each.schema)});
@@ -107,6 +112,7 @@ row_types types_of(const schema& of) {
         if (view(each.key) == omitted_hint) out.omitted.emplace_back(view(each.value));
         if (view(each.key) == renamed_hint) out.renamed.emplace_back(view(each.value));
         if (view(each.key) == alias_hint) out.aliases.emplace_back(view(each.value));
+        if (view(each.key) == initial_hint) out.initials.emplace_back(view(each.value));
         // A column's default says nothing about the rows that are older than the column.
         if (view(each.key) == default_hint && !is_event && !is_captured_table(row))
             out.defaults.emplace_back(view(each.value));
@@ -138,6 +144,8 @@ const schema* schema_of(const row_types& types, schema_store& store) {
         row.parameters.push_back({text_of(alias_hint), text_of(each)});
     for (const auto& each : types.defaults)
         row.parameters.push_back({text_of(default_hint), text_of(each)});
+    for (const auto& each : types.initials)
+        row.parameters.push_back({text_of(initial_hint), text_of(each)});
     row.parameters.push_back({text_of(placeholder_hint), text_of(types.placeholder)});
     if (types.is_exact) row.parameters.push_back({text_of(exact_hint), {}});
     return store.keep(row);

@@ -30,6 +30,8 @@ inline constexpr std::string_view renamed_hint = "__weir.renamed";    // likewis
 // Of an Avro record: a field's name, a line feed, and a former name or the text of its default.
 inline constexpr std::string_view alias_hint = "__weir.alias";
 inline constexpr std::string_view default_hint = "__weir.default";
+// Likewise, the default in a Connect schema. It may be newer than its field.
+inline constexpr std::string_view initial_hint = "__weir.initial";
 constexpr std::pair<std::string_view, std::string_view> split_hint(std::string_view text) {
     const auto end = text.find('\n');
     return {text.substr(0, end), text.substr(end + 1)};
@@ -143,6 +145,7 @@ struct row_types {
     std::vector<std::string> renamed = {};   // the columns that a sink's steps have renamed
     std::vector<std::string> aliases = {};   // the values of alias_hint
     std::vector<std::string> defaults = {};  // of default_hint, unless the row is of a table
+    std::vector<std::string> initials = {};  // of initial_hint
 
     bool operator==(const row_types&) const = default;
 };
@@ -150,6 +153,8 @@ struct row_types {
 // By the schema's name and type, without its hints.
 encoding encoding_of(const schema& of);
 column_type column_type_of(const schema& of);
+// The schema of a change event's `after`; any other schema is returned as it is.
+const schema& row_of(const schema& of);
 // The fields of a struct; for a Debezium event, those of its row.
 row_types types_of(const schema& of);
 // The reverse of types_of(), without the role. Only the hints of the fields describe the values.

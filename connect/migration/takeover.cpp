@@ -137,6 +137,7 @@ void plan_takeover(section& connector, const saved_connector& saved, const flat_
     connector.set(start_key, "group");
     connector.set("use_search_path", "true");
     connector.set("keep_marked_rows", "true");
+    connector.set("use_field_defaults", "true");
 }
 
 }  // namespace weir::connect::migration

@@ -5,7 +5,7 @@ import re
 
 from node import write_text
 from postgres_capture import source
-from sync_pair import full_scenario, main, scenario
+from sync_pair import change, full_scenario, main, scenario
 
 
 @full_scenario
@@ -208,6 +208,52 @@ def deferred_violation_is_a_bad_record(sync):
     sync.produce({"n": 1}, {"n": 1}, {"n": 2})
     sync.expect("select n from events", 1, 2)
     assert len(sync.records("bad", 1)) == 1
+
+
+def debezium_event(op, row, *fields):
+    """An event of the table `items` with its Connect schema. The key is `id`."""
+    key, payload = change(op, row["id"], row)
+    value = {"type": "struct", "optional": True, "name": "shop.public.items.Value",
+             "fields": [{"field": "id", "type": "int32"}, *fields]}
+    source = [{"field": name, "type": "string"} for name in payload["source"]]
+    return key, {"payload": payload, "schema": {"type": "struct", "fields": [
+        {"field": "before", **value}, {"field": "after", **value},
+        {"field": "source", "type": "struct", "fields": source},
+        {"field": "op", "type": "string"}, {"field": "ts_ms", "type": "int64"}]}}
+
+
+@full_scenario
+def old_rows_get_the_default_of_an_added_field_on_request(sync):
+    unwrap = {"table": "flat", "insert.mode": "upsert", "smt": [{"type": "ExtractNewRecordState"}]}
+    asked = {"from": ["events"], "use_field_defaults": True}
+    sync.start_sink(more=sync.sink("events", asked | {"table": "filled"})
+                    + sync.sink("rows", asked | unwrap))
+    added = ({"field": "n", "type": "int32", "default": 7},
+             {"field": "s", "type": "string", "optional": True, "default": "it's"},
+             {"field": "d", "type": "int32", "name": "io.debezium.time.Date", "default": 1},
+             {"field": "m", "type": "bytes", "name": "org.apache.kafka.connect.data.Decimal",
+              "parameters": {"scale": "2"}, "default": "AJY="})
+    sync.produce(debezium_event("c", {"id": 1}),
+                 debezium_event("c", {"id": 2, "n": 1, "s": "", "d": 0, "m": "AA=="}, *added))
+    for table in "filled", "flat":
+        sync.expect(f"select t::text from {table} t", "(1,7,it's,1970-01-02,1.50)",
+                    '(2,1,"",1970-01-01,0.00)')
+    sync.expect("select n from items where id = 1", (None,))
+    assert "do not get the default of the new column n" in sync.weir.log()
+
+
+@full_scenario
+def the_placeholder_of_a_uuid_array_keeps_its_value(sync):
+    array = {"field": "v", "type": "array",
+             "items": {"type": "string", "name": "io.debezium.data.Uuid"}}
+    real = "b68a35a7-17ad-35b3-af2a-000000000000"
+    placeholder = "b68a35a7-17ad-35b3-af2a-ae46edb4545a"
+    number = {"field": "n", "type": "int32"}
+    sync.start_sink()
+    sync.produce(debezium_event("c", {"id": 1, "v": [], "n": 0}, array, number),
+                 debezium_event("u", {"id": 1, "v": [real], "n": 1}, array, number),
+                 debezium_event("u", {"id": 1, "v": [placeholder], "n": 2}, array, number))
+    sync.expect("select v::text, n from items", ("{" + real + "}", 2))
 
 
 if __name__ == "__main__":

@@ -33,6 +33,11 @@ constexpr sdk::option sink_option_rows[] = {
      .initial = "false",
      .text = "Whether a flat row whose __op is d is written like any other, as by JDBC sinks. "
              "Otherwise it is a delete."},
+    {.name = "use_field_defaults",
+     .type = WEIR_OPTION_BOOLEAN,
+     .initial = "false",
+     .text = "Whether the existing rows get the default that the records' schema has for an added "
+             "column, as with JDBC sinks."},
     {.name = "use_search_path",
      .type = WEIR_OPTION_BOOLEAN,
      .initial = "false",
@@ -263,6 +268,8 @@ sink_options read_sink_options(const sdk::settings& given) {
     out.topic_names =
         topic_naming{choice_of(given.text("topic_names"), "flat|normalized|qualified")};
     out.folds_names = given.has("quote.identifiers") && !given.boolean("quote.identifiers");
+    out.uses_field_defaults =
+        given.has("use_field_defaults") && given.boolean("use_field_defaults");
     out.keeps_marked_rows = given.has("keep_marked_rows") && given.boolean("keep_marked_rows");
     if (given.has("unavailable.value.placeholder"))
         out.placeholder = given.text("unavailable.value.placeholder");

@@ -521,6 +521,28 @@ void table_set::forget_unsure_defaults(table_feed& feed, table_outline& outline)
     }
 }
 
+// A default may have been set after its column was added, so the older rows may have nulls.
+void table_set::use_field_defaults(const table_feed& feed, const connect::data::row_types& types,
+                                   table_outline& outline) {
+    const auto& table = *feed.table;
+    if (!table.writer || types.is_exact || !options_.alters_tables()) return;
+    for (const auto& each : types.initials) {
+        const auto [name, text] = connect::data::split_hint(each);
+        const auto column = std::ranges::find(outline.columns, name, &outline_column::name);
+        if (column == outline.columns.end() || column->missing || !column->aliases.empty() ||
+            !options_.writes(feed.stored.topic, name) ||
+            table.writer->table().index_of(options_.stored_name(name)))
+            continue;
+        if (options_.uses_field_defaults) {
+            column->missing = without_nuls(text);
+        } else if (types.defaults.empty()) {
+            warn_once("the existing rows of table " + table.name.text() +
+                      " do not get the default of the new column " + column->name +
+                      " unless their source reads them again; see use_field_defaults");
+        }
+    }
+}
+
 database_result<row_mapping*> table_set::add_mapping(table_feed& feed, record_shape shape,
                                                      const weir_record& record) {
     if (auto done = finish_truncate(feed); !done) return std::unexpected(done.error());
@@ -533,6 +555,7 @@ database_result<row_mapping*> table_set::add_mapping(table_feed& feed, record_sh
         if (known != nullptr && outline.find(name) == nullptr) outline.columns.push_back(*known);
     }
     forget_unsure_defaults(feed, outline);
+    use_field_defaults(feed, types, outline);
     database_result<void> done;
     if (types.is_exact && feed.outline && feed.outline->is_exact) {
         // The user may have dropped the table or a column, and transforms may add members.

@@ -134,6 +134,8 @@ class table_set {
     key_change key_change_for(const table_feed& feed, const weir_record& record,
                               bool is_empty) const;
     void forget_unsure_defaults(table_feed& feed, table_outline& outline);
+    void use_field_defaults(const table_feed& feed, const connect::data::row_types& types,
+                            table_outline& outline);
     std::optional<table_outline> outline_before(const table_feed& feed,
                                                 const table_outline& now) const;
     std::vector<table_outline> waiting_partitions(const table_feed& feed);
