@@ -11,7 +11,7 @@ namespace weir::connect::converters {
 // type, or JSON for a nested value. A field gets none if its default is null or has no literal.
 void add_default_texts(avro::schema& schema);
 
-// Like data::types_of(), with such literals in `initials`.
+// Like data::types_of(), and `initials` has the fields' defaults as SQL literals or JSON.
 data::row_types types_with_initials(const data::schema& schema);
 
 }  // namespace weir::connect::converters

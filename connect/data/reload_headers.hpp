@@ -17,6 +17,8 @@ inline constexpr std::string_view first_row_header = "__weir.reloaded";
 inline constexpr std::string_view any_topic = "*";
 // On each row of a back-fill with a condition.
 inline constexpr std::string_view partial_load_header = "__weir.partial";
+// On the first row of a back-fill of a table without a key, if no truncate event precedes it.
+inline constexpr std::string_view keyless_load_header = "__weir.keyless";
 // On the first row of each chunk of a back-fill that the source has begun itself. Its value lists
 // the table's columns that records lack, one per line.
 inline constexpr std::string_view excluded_header = "__weir.excluded";

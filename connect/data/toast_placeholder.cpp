@@ -9,8 +9,27 @@
 #include "base/text/numbers.hpp"
 #include "base/text/uuid_text.hpp"
 #include "connect/data/column_types.hpp"
+#include "connect/data/decimal.hpp"
 
 namespace weir::connect::data {
+namespace {
+
+// Of debezium_placeholder; OpenSSL in FIPS mode cannot compute it.
+constexpr std::string_view debezium_uuid = "b68a35a7-17ad-35b3-af2a-ae46edb4545a";
+
+// A decimal is the base64 of its unscaled digits, alone or as the member `value` beside its scale.
+bool is_code(const weir_value& item, unsigned char letter) {
+    if (item.kind == WEIR_JSON) return base::parse_number<double>(text(item)) == letter;
+    const auto* decimal = item.kind == WEIR_MAP ? find_field(item, "value") : &item;
+    if (decimal == nullptr || decimal->kind != WEIR_STRING) return false;
+    const auto bytes = base::from_base64(text(*decimal));
+    if (!bytes || bytes->empty()) return false;
+    const auto digits = decimal_text(make_text(WEIR_DECIMAL, *bytes)).value_or("");
+    const auto code = std::to_string(letter);
+    return digits.starts_with(code) && digits.find_first_not_of('0', code.size()) == digits.npos;
+}
+
+}  // namespace
 
 toast_placeholder::toast_placeholder(std::string_view text) {
     if (text.empty()) text = debezium_placeholder;
@@ -22,9 +41,6 @@ toast_placeholder::toast_placeholder(std::string_view text) {
 
 // An array of numbers or dates holds the codes of the placeholder's characters.
 bool toast_placeholder::is_character_codes(const weir_value& array) const {
-    const auto is_code = [](const weir_value& item, unsigned char letter) {
-        return item.kind == WEIR_JSON && base::parse_number<double>(data::text(item)) == letter;
-    };
     return std::ranges::equal(items(array), text(), is_code);
 }
 
@@ -32,6 +48,7 @@ bool toast_placeholder::is_character_codes(const weir_value& array) const {
 bool toast_placeholder::is_uuid(const weir_value& item) const {
     const auto given = item.kind == WEIR_STRING ? data::text(item) : "";
     if (given.size() != 36 || given[14] != '3') return false;
+    if (text() == debezium_placeholder) return given == debezium_uuid;
     auto bytes = base::md5(text());
     bytes[6] = static_cast<char>((bytes[6] & 0x0f) | 0x30);
     bytes[8] = static_cast<char>((bytes[8] & 0x3f) | 0x80);

@@ -1,5 +1,6 @@
 """Goal: the Postgres sink writes logs, JSON and results of transforms, and isolates bad rows.
 Method: short scenarios with records from a Kafka client (sync_pair.py)."""
+import base64
 import json
 import re
 
@@ -254,6 +255,22 @@ def the_placeholder_of_a_uuid_array_keeps_its_value(sync):
                  debezium_event("u", {"id": 1, "v": [real], "n": 1}, array, number),
                  debezium_event("u", {"id": 1, "v": [placeholder], "n": 2}, array, number))
     sync.expect("select v::text, n from items", ("{" + real + "}", 2))
+
+
+@full_scenario
+def the_placeholder_of_a_decimal_array_keeps_its_value(sync):
+    def decimals(numbers):
+        return [base64.b64encode((100 * each).to_bytes(2, "big")).decode() for each in numbers]
+
+    array = {"field": "v", "type": "array", "items": {
+        "type": "bytes", "name": "org.apache.kafka.connect.data.Decimal",
+        "parameters": {"scale": "2"}}}
+    number = {"field": "n", "type": "int32"}
+    placeholder = decimals(b"__debezium_unavailable_value")
+    sync.start_sink()
+    sync.produce(debezium_event("c", {"id": 1, "v": decimals([95]), "n": 0}, array, number),
+                 debezium_event("u", {"id": 1, "v": placeholder, "n": 1}, array, number))
+    sync.expect("select v::text, n from items", ("{95.00}", 1))
 
 
 if __name__ == "__main__":

@@ -75,10 +75,11 @@ enum class earlier_delivery : std::uint8_t { none, first_record, all };
 struct change_place {
     lsn at;  // of this change
     snapshot_marker snapshot = snapshot_marker::no;
-    std::int64_t now_us = 0;          // when it was processed: the envelope's ts_*
-    bool is_partial = false;          // the row is of a back-fill with a condition
-    std::string_view excluded = {};   // the value of the row's excluded_header; empty: none
-    std::string_view redefined = {};  // see data::redefined_header
+    std::int64_t now_us = 0;           // when it was processed: the envelope's ts_*
+    bool is_partial = false;           // the row is of a back-fill with a condition
+    bool begins_keyless_load = false;  // see data::keyless_load_header
+    std::string_view excluded = {};    // the value of the row's excluded_header; empty: none
+    std::string_view redefined = {};   // see data::redefined_header
     earlier_delivery delivered = earlier_delivery::none;
 
     bool operator==(const change_place&) const = default;

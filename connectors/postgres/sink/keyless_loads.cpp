@@ -14,7 +14,12 @@ bool keyless_loads::add(const keyless_row& row) {
         if (known == back_fill) known = other;
         return false;
     }
+    if (row.has_key) {
+        known = is_first ? snapshot : reload;
+        return false;
+    }
     if (is_first) known = kind;
+    if (known == reload) return true;
     const bool repeats = known != kind || row.begins_load || row.marker.starts_with("first");
     if (row.marker.starts_with("last")) known = other;
     // In a topic with several partitions, a row marked "true" may arrive after the last one.

@@ -14,6 +14,7 @@ struct keyless_row {
     bool begins_load = false;  // by its header; a snapshot's first row also has a marker for that
     // The table has older rows. Rows of other partitions may have been written first but be newer.
     bool follows_rows = false;
+    bool has_key = false;  // it only begins a snapshot, in which other rows may have a null key
 };
 
 class keyless_loads {
@@ -27,8 +28,9 @@ class keyless_loads {
     base::json::value json() const;
 
   private:
-    // What has written all of a writer's rows so far. The letters are stored.
-    enum class origin : char { snapshot = 's', back_fill = 'b', other = 'o' };
+    // What has written all of a writer's rows so far; `reload`: a further snapshot has begun. The
+    // letters are stored.
+    enum class origin : char { snapshot = 's', back_fill = 'b', other = 'o', reload = 'r' };
 
     std::map<std::string, origin> writers_;
 };

@@ -54,7 +54,7 @@ keyless_row keyless_row_of(const weir_record& event) {
     return {.writer = std::string(source_member(event, "name")) + "/" +
                       std::string(source_member(event, "db")),
             .marker = row_form(event.value).op() == 'r' ? source_member(event, "snapshot") : "",
-            .begins_load = header_text(event, data::redefined_header) == data::all_rows};
+            .begins_load = has_header(event, data::keyless_load_header)};
 }
 
 std::unexpected<database_error> lacks_old_row() {
@@ -229,14 +229,15 @@ void record_router::note_keyless_rows(const routed& input, const std::vector<std
                                       bool is_keyed) {
     auto& feed = input.feed;
     if (options_.keys == key_mode::none || !feed.outline || feed.outline->is_exact) return;
-    if (is_keyed && feed.noted->note.keyless.empty()) return;
-    auto row = keyless_row_of(input.record);
-    // The first row of a load may have a key although later ones have a null in it.
+    // The first row of a snapshot may have a key although later ones have a null in it.
     const auto is_nullable = [&](std::size_t column) {
         return !feed.table->writer->table().columns[column].is_required;
     };
-    if (is_keyed && !(row.marker.starts_with("first") && std::ranges::any_of(key, is_nullable)))
+    if (is_keyed && !(std::ranges::any_of(key, is_nullable) &&
+                      source_member(input.record, "snapshot").starts_with("first")))
         return;
+    auto row = keyless_row_of(input.record);
+    row.has_key = is_keyed;
     tables_.notes().note_keyless_row(*feed.noted, std::move(row), input.record.timestamp_ms);
 }
 
@@ -339,6 +340,7 @@ database_result<void> record_router::add_delete(const routed& input) {
     const auto before = mapping.before_of(input.record, tools_);
     if (!before) return bad_record(before.error());
     if (std::ranges::none_of(*before, &sink_cell::is_given)) return lacks_old_row();
+    if (value.is_event()) note_keyless_rows(input, mapping.key(), false);
     return queue(input, {.before = *before},
                  unique_columns_in(*before, input.feed.table->writer->table()));
 }

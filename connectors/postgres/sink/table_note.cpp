@@ -104,6 +104,39 @@ std::string clear_values_problem(const stored_table& feed, const table_note& not
     return {};
 }
 
+std::string skipped_changes(const stored_table& feed, const table_note& note,
+                            const sink_options& options) {
+    const auto table = "table " + feed.target.text();
+    const auto reset = "run `weir reset " + options.name + "`";
+    if (note.has_skipped_reload && note.has_several_writers && options.deletes) {
+        return table + " may keep rows that its source lacks: several sources write topic " +
+               feed.topic +
+               ", so the sink has not applied a truncate of one of them; delete the topic, run "
+               "`weir snapshot` for " +
+               feed.source.text() + " of each source, and then " + reset;
+    }
+    if (note.has_skipped_reload && options.deletes) {
+        return table +
+               " may keep rows that its source lacks, because the truncate before a new "
+               "snapshot in topic " +
+               feed.topic + " was not applied; " +
+               (options.truncates ? "" : "set truncate.enabled = true and ") + reset +
+               ". If the sink unwraps events or shares the table, first delete the topics and "
+               "reset their source";
+    }
+    if (note.has_skipped_truncate && options.truncates)
+        return table +
+               " keeps the rows of a truncate that was skipped with truncate.enabled = false; " +
+               reset;
+    if (note.has_skipped_delete && options.deletes)
+        return table + " keeps rows whose deletes were skipped with delete.enabled = false; " +
+               reset;
+    const auto column = std::ranges::find_if(
+        note.skipped_columns, [&](const auto& each) { return options.writes(feed.topic, each); });
+    if (column == note.skipped_columns.end()) return {};
+    return table + " lacks the values of " + *column + " that a field list has left out; " + reset;
+}
+
 }  // namespace
 
 table_note table_note::from_json(const std::string& text) {
@@ -243,33 +276,7 @@ std::string skipped_data(const stored_table& feed, const table_note& note,
                reset +
                ", which deletes them. If they are closed windows of a view, reset that view first";
     }
-    if (note.has_skipped_reload && note.has_several_writers && options.deletes) {
-        return table + " may keep rows that its source lacks: several sources write topic " +
-               feed.topic +
-               ", so the sink has not applied a truncate of one of them; delete the topic, run "
-               "`weir snapshot` for " +
-               feed.source.text() + " of each source, and then " + reset;
-    }
-    if (note.has_skipped_reload && options.deletes) {
-        return table +
-               " may keep rows that its source lacks, because the truncate before a new "
-               "snapshot in topic " +
-               feed.topic + " was not applied; " +
-               (options.truncates ? "" : "set truncate.enabled = true and ") + reset +
-               ". If the sink unwraps events or shares the table, first delete the topics and "
-               "reset their source";
-    }
-    if (note.has_skipped_truncate && options.truncates)
-        return table +
-               " keeps the rows of a truncate that was skipped with truncate.enabled = false; " +
-               reset;
-    if (note.has_skipped_delete && options.deletes)
-        return table + " keeps rows whose deletes were skipped with delete.enabled = false; " +
-               reset;
-    const auto column = std::ranges::find_if(
-        note.skipped_columns, [&](const auto& each) { return options.writes(feed.topic, each); });
-    if (column == note.skipped_columns.end()) return {};
-    return table + " lacks the values of " + *column + " that a field list has left out; " + reset;
+    return skipped_changes(feed, note, options);
 }
 
 }  // namespace weir::connectors::postgres

@@ -337,7 +337,8 @@ database_result<void> table_notes::note_loaded_row(noted_table& table, std::int6
 
 void table_notes::note_keyless_row(noted_table& table, keyless_row row, std::int64_t record_ms) {
     auto& note = table.note;
-    const bool is_later = record_ms > note.oldest_row_ms || row.marker == "incremental";
+    const bool is_later = row.marker == "incremental" ? record_ms >= note.oldest_row_ms
+                                                      : record_ms > note.oldest_row_ms;
     // An earlier release has noted no rows.
     row.follows_rows =
         note.is_written ? is_later : began_earlier_ && note.has_rows && !table.may_begin_load;

@@ -512,6 +512,7 @@ void table_set::forget_unsure_defaults(table_feed& feed, table_outline& outline)
         const bool is_added = feed.outline && feed.outline->find(each.name) == nullptr;
         if (!each.missing || (is_extension && is_added && !is_stored(each.name))) continue;
         each.missing.reset();
+        if (options_.uses_field_defaults) continue;
         // The rows get the values of an alias instead.
         if (table.writer && options_.writes(feed.stored.topic, each.name) &&
             (is_added || !is_stored(each.name)) && std::ranges::none_of(each.aliases, is_stored))
@@ -521,7 +522,7 @@ void table_set::forget_unsure_defaults(table_feed& feed, table_outline& outline)
     }
 }
 
-// A default may have been set after its column was added, so the older rows may have nulls.
+// This is an option, because a column may be older than its default and have nulls in the source.
 void table_set::use_field_defaults(const table_feed& feed, const connect::data::row_types& types,
                                    table_outline& outline) {
     const auto& table = *feed.table;
@@ -535,7 +536,7 @@ void table_set::use_field_defaults(const table_feed& feed, const connect::data::
             continue;
         if (options_.uses_field_defaults) {
             column->missing = without_nuls(text);
-        } else if (types.defaults.empty()) {
+        } else if (types.defaults.empty()) {  // forget_unsure_defaults() warns of the others
             warn_once("the existing rows of table " + table.name.text() +
                       " do not get the default of the new column " + column->name +
                       " unless their source reads them again; see use_field_defaults");

@@ -5,7 +5,6 @@
 
 #include "base/text/lists.hpp"
 #include "base/time/clock.hpp"
-#include "connect/data/reload_headers.hpp"
 #include "connectors/postgres/database/copy_message.hpp"
 #include "connectors/postgres/source/events/record_key.hpp"
 #include "connectors/postgres/source/events/record_names.hpp"
@@ -373,13 +372,11 @@ void stream_events::write_chunk(lsn at, std::uint32_t transaction_id) {
                               : "";
     if (with_.exact != nullptr) return with_.exact->watermark(*backfill_, place, excluded);
     const transaction_context blocking = {.id = transaction_id, .committed_us = now_us_};
-    // Nothing else tells a copy that these rows may repeat those that it has.
-    if (chunk != nullptr && chunk->begins_table)
-        begins_keyless_load_ = chunk->of && !chunk->is_partial &&
-                               record_key(chunk->of->of, with_.settings->events).empty();
+    const bool begins_keyless_load = !rows.empty() && chunk->begins_table && !chunk->is_partial &&
+                                     record_key(chunk->of->of, with_.settings->events).empty();
     for (std::size_t index = 0; index < rows.size(); ++index) {
         place.excluded = index == 0 ? std::string_view(excluded) : "";
-        place.redefined = std::exchange(begins_keyless_load_, false) ? connect::data::all_rows : "";
+        place.begins_keyless_load = index == 0 && begins_keyless_load;
         place.snapshot = backfill_->marker(index);
         const bool is_blocking = place.snapshot != snapshot_marker::incremental;
         (void)with_.writer->row(rows[index], is_blocking ? &blocking : nullptr, place);

@@ -128,7 +128,6 @@ class stream_events {
     pgoutput::relation_cache relations_;
     std::unique_ptr<backfill> backfill_;
     bool saw_watermark_ = false;
-    bool begins_keyless_load_ = false;  // until its first row; the first chunks may be empty
     bool ends_batch_ = false;  // the current transaction has a signal, or begins a blocking read
     key_collisions collisions_;
     replication* stream_ = nullptr;

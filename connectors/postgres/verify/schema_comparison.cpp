@@ -84,8 +84,8 @@ ORDER BY 1, 2)";
 constexpr auto database_objects_query = R"(
 SELECT kind, name, NULL AS sql FROM (
   SELECT 'view' AS kind, oid::regclass || CASE WHEN $1::bool AND oid >= 16384
-    THEN ' with the query and options ' || left(md5(concat(pg_get_viewdef(oid), reloptions)), 6) ELSE ''
-    END AS name, oid, relnamespace AS space FROM pg_class WHERE relkind IN ('v', 'm')
+    THEN ' with the query and options ' || left(md5(concat(pg_get_viewdef(oid), reloptions)), 6)
+    ELSE '' END AS name, oid, relnamespace AS space FROM pg_class WHERE relkind IN ('v', 'm')
   UNION ALL SELECT 'type', oid::regtype || coalesce(' DEFAULT ' || typdefault, '')
     || CASE WHEN typnotnull THEN ' NOT NULL' ELSE '' END, oid,
     typnamespace FROM pg_type WHERE typtype IN ('d', 'e', 'r')

@@ -56,6 +56,15 @@ TEST_F(keyless_table, the_load_of_an_earlier_release_may_continue) {
     EXPECT_FALSE(repeats({"true", "last"}));
 }
 
+TEST_F(keyless_table, a_snapshot_that_begins_with_a_key_repeats_only_null_keys) {
+    EXPECT_FALSE(loads.add({.writer = "a", .marker = "first", .has_key = true}));
+    has_rows = true;
+    EXPECT_FALSE(repeats({"true"}));
+    EXPECT_FALSE(
+        loads.add({.writer = "a", .marker = "first", .follows_rows = true, .has_key = true}));
+    EXPECT_TRUE(repeats({"true"}));
+}
+
 TEST_F(keyless_table, each_writer_has_its_own_first_load) {
     EXPECT_FALSE(repeats({""}));
     EXPECT_FALSE(repeats({"first", "last"}, "b"));
