@@ -37,6 +37,17 @@ def marked_rows_can_stay_and_their_marks_are_text(sync):
     sync.expect("select id from items where __deleted = 'true' and __op = 'd'", 1)
 
 
+@full_scenario
+def a_tombstone_deletes_a_marked_row(sync):
+    rewrite = {"type": "ExtractNewRecordState", "add.fields": "op",
+               "delete.tombstone.handling.mode": "rewrite-with-tombstone"}
+    sync.source("create table items(id int primary key); insert into items values (1), (2)")
+    sync.start(UPSERT | {"smt": [rewrite], "keep_marked_rows": True}, PLAIN)
+    sync.expect("select id from items", 1, 2)
+    sync.source("delete from items where id = 1")
+    sync.expect("select id from items", 2)
+
+
 ITEMS = "create table items(id int primary key, a text, b text); insert into items values (1, 1, 2)"
 SWAP = "".join(f"alter table items rename {old} to {new};" for old, new in ("ax", "ba", "xb"))
 

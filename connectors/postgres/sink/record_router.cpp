@@ -74,7 +74,8 @@ database_result<void> record_router::add(const weir_record& record, std::size_t 
     if (!reloaded.empty() && options_.replaces_rows())
         tables_.notes().note_dropped_truncate(reloaded, record.timestamp_ms);
     if (value.is_absent() && (key.empty() || key == topic.deleted_key)) return {};
-    topic.deleted_key.assign(value.op() == 'd' ? key : "");
+    const bool is_delete = value.op() == 'd' && (value.is_event() || !options_.keeps_marked_rows);
+    topic.deleted_key.assign(is_delete ? key : "");
     if (value.is_event()) return add_event(record, index, topic);
     if (auto released = release(topic); !released) return released;
     if (value.is_absent()) return add_tombstone(record, index);
