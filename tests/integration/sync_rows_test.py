@@ -6,6 +6,7 @@ import re
 
 from node import write_text
 from postgres_capture import source
+from sync_follow import wait_for_problem
 from sync_pair import change, full_scenario, main, scenario
 
 
@@ -271,6 +272,30 @@ def the_placeholder_of_a_decimal_array_keeps_its_value(sync):
     sync.produce(debezium_event("c", {"id": 1, "v": decimals([95]), "n": 0}, array, number),
                  debezium_event("u", {"id": 1, "v": placeholder, "n": 1}, array, number))
     sync.expect("select v::text, n from items", ("{95.00}", 1))
+
+
+@full_scenario
+def a_decimal_that_gains_digits_is_a_problem(sync):
+    def price(scale):
+        return {"field": "v", "type": "bytes", "name": "org.apache.kafka.connect.data.Decimal",
+                "parameters": {"scale": str(scale)}}
+
+    sync.target("create table items(id int primary key, v numeric(6, 1))")
+    sync.start_sink()
+    sync.produce(debezium_event("c", {"id": 1, "v": "AQ=="}, price(1)))
+    sync.expect("select v::text from items", "0.1")
+    assert "has the type" not in sync.weir.log()
+    sync.restart_sink()
+    sync.produce(debezium_event("c", {"id": 2, "v": "AQ=="}, price(3)))
+    wait_for_problem(sync, "column v of table public.items has the type numeric.6,1., which rounds")
+
+
+@full_scenario
+def text_for_the_bytes_of_a_copy_is_a_problem(sync):
+    sync.target("create table items(id int primary key, v bytea)")
+    sync.start_sink()
+    sync.produce(debezium_event("c", {"id": 1, "v": "00ff"}, {"field": "v", "type": "string"}))
+    wait_for_problem(sync, "is bytea, but its values arrive as text")
 
 
 if __name__ == "__main__":

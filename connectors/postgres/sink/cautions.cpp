@@ -32,9 +32,15 @@ int digits_of(std::string_view type) {
     return base::parse_number<int>(type.substr(begin, end - begin)).value_or(0);
 }
 
+bool lacks_digits(const target_column& column, const outline_column& source) {
+    return may_round(column) && source.digits && *source.digits > digits_of(column.base_type);
+}
+
 std::string caution_of(const target_column& column, const outline_column& source, bool is_exact) {
     if (column.is_generated) return "is generated, so the source's values are not written";
     const auto& type = is_exact ? column.base_type : column.cast_type;
+    if (column.family == type_family::decimal && lacks_digits(column, source))
+        return "has the type " + column.base_type + ", which has fewer digits than the source's";
     if (!may_round(column) || source.base_type().ends_with(type)) return {};
     if (column.family == type_family::decimal && source.base_type().starts_with("numeric") &&
         digits_of(source.base_type()) <= digits_of(column.base_type))
@@ -68,7 +74,10 @@ bool rounds(const target_column& column, std::string_view type) {
     if (stored == "double precision") return is_long;
     const bool has_fraction = is_decimal || type == "real" || type == "double precision" ||
                               type.starts_with("time") || type.starts_with("interval");
-    return has_fraction && digits_of(type) > digits_of(column.base_type);
+    // Times end at microseconds.
+    const auto finest =
+        column.family == type_family::decimal ? digits_of(type) : std::min(digits_of(type), 6);
+    return has_fraction && finest > digits_of(column.base_type);
 }
 
 // Whether the column changes the values of `now`, which has a text type.
@@ -165,7 +174,9 @@ std::vector<std::string> conversions_of(const table_outline& records, const targ
         const auto& column = table.columns[*index];
         const bool is_number =
             column.family == type_family::number || column.family == type_family::decimal;
-        if (rounds(column, each.type) || (is_number && each.type == "text"))
+        const bool has_digits =
+            column.family == type_family::decimal && each.digits && !lacks_digits(column, each);
+        if ((rounds(column, each.type) && !has_digits) || (is_number && each.type == "text"))
             out.push_back("column " + each.name + " of table " + table.name.text() +
                           " has the type " + column.declared_type +
                           ", which may round or alter the records' " + each.type);
@@ -216,6 +227,21 @@ std::string exposure_of(const outline_change& change, const sink_options& option
     return {};
 }
 
+std::vector<std::string> encoded_bytes_of(const table_outline& records, const target_table& table) {
+    std::vector<std::string> out;
+    for (const auto& each : records.columns) {
+        const auto index = table.index_of(each.name);
+        if (records.is_exact || !index || element_of(each.type) != "text" ||
+            table.columns[*index].family != type_family::bytea)
+            continue;
+        out.push_back("column " + each.name + " of table " + table.name.text() +
+                      " is bytea, but its values arrive as text, which may be hex or base64; make "
+                      "the column text, or set binary.handling.mode = bytes in Debezium and write "
+                      "the topic again; ");
+    }
+    return out;
+}
+
 std::vector<std::string> roundings_of(const outline_change& change, const target_table& table,
                                       bool is_captured) {
     std::vector<std::string> out;
@@ -224,8 +250,11 @@ std::vector<std::string> roundings_of(const outline_change& change, const target
     for (const auto& each : change.now.columns) {
         const auto* earlier = change.before.find(each.name);
         const auto index = table.index_of(each.name);
-        if (earlier == nullptr || earlier->has_type_of(each) || !index) continue;
+        if (earlier == nullptr || !index) continue;
         const auto& column = table.columns[*index];
+        const bool is_finer =
+            earlier->digits && each.digits > earlier->digits && lacks_digits(column, each);
+        if (earlier->has_type_of(each) && !is_finer) continue;
         const auto& base_type = each.base_type();
         const auto type = element_of(base_type);
         const auto stored = element_of(column.cast_type);

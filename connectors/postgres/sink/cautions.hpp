@@ -33,5 +33,7 @@ std::string exposure_of(const outline_change& change, const sink_options& option
 // finer.
 std::vector<std::string> roundings_of(const outline_change& change, const target_table& table,
                                       bool is_captured);
+// Likewise for each bytea column of a copy that gets strings. Nothing in them shows an encoding.
+std::vector<std::string> encoded_bytes_of(const table_outline& records, const target_table& table);
 
 }  // namespace weir::connectors::postgres

@@ -101,6 +101,8 @@ std::expected<table_outline, std::string> read_outline(const base::json::value& 
         column.is_required_in_root = each["not_null_in_root"].is_true();
         if (const auto since = each["nondeterministic"].string(); !since.empty())
             column.nondeterministic = since == "now" ? nondeterminism::now : nondeterminism::later;
+        if (const auto digits = each["digits"].integer())
+            column.digits = static_cast<std::int16_t>(*digits);
         if (each["missing"].is_string()) column.missing = each["missing"].string();
         const bool has_types = !column.type.empty() && is_type_name(column.type) &&
                                is_type_name(column.base) && is_type_name(column.enum_name) &&
@@ -148,8 +150,11 @@ std::expected<table_outline, std::string> read_outline(const base::json::value& 
 std::string outline_json(const table_outline& outline) {
     using base::json::value;
     auto columns = value::array();
-    for (const auto& each : outline.columns)
-        columns.push_back(value::object({{"name", each.name}, {"type", each.type}}));
+    for (const auto& each : outline.columns) {
+        auto column = value::object({{"name", each.name}, {"type", each.type}});
+        if (each.digits) column.set("digits", std::int64_t{*each.digits});
+        columns.push_back(std::move(column));
+    }
     return value::object({{"version", 1},
                           {"inferred", true},
                           {"view", outline.is_view},

@@ -39,6 +39,8 @@ struct outline_column {
     std::string successor = {};             // if it is absent: see column_history::successors
     bool is_required_in_root = false;
     nondeterminism nondeterministic = nondeterminism::none;
+    // Without `exact`, `type` has no modifier. The encoding may show the digits after the point.
+    std::optional<std::int16_t> digits = {};
 
     const std::string& base_type() const { return base.empty() ? type : base; }
     // A domain may be replaced by another of the same name.

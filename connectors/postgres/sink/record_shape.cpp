@@ -24,6 +24,26 @@ const connect::data::column_type* type_in(const row_types& types, std::string_vi
     return is_typed ? &found->type : nullptr;
 }
 
+std::optional<std::int16_t> digits_in(const connect::data::column_type& type) {
+    using enum connect::data::encoding;
+    switch (type.is) {
+        case decimal:
+            return type.scale;
+        case variable_decimal:
+            return INT16_MAX;
+        case time_ms:
+        case timestamp_ms:
+            return 3;
+        case time_us:
+        case time_ns:
+        case timestamp_us:
+        case timestamp_ns:
+            return 6;
+        default:
+            return std::nullopt;
+    }
+}
+
 // A key has no types header, so only the row may say what its string or integer encodes.
 bool is_refined(const connect::data::column_type* of_key,
                 const connect::data::column_type* of_row) {
@@ -67,6 +87,7 @@ table_outline outline_of(const record_shape& shape, const weir_record& record) {
         const bool is_mark = type.is == connect::data::encoding::untyped && !out.is_view &&
                              std::ranges::count(text_marks, name) > 0;
         out.columns.push_back({name, is_mark ? "text" : coarse_type(type, types.is_exact)});
+        if (!types.is_exact) out.columns.back().digits = digits_in(type);
     }
     // Older records are read with the default of an added field, so older rows get it too.
     for (const auto& each : types.defaults) {

@@ -445,6 +445,11 @@ void table_set::note_types(table_feed& feed, const outline_change& change,
         notes_.forget_difference(*feed.noted, each);
     for (const auto& each : roundings_of(change, stored, is_captured))
         notes_.note_difference(*feed.noted, each);
+    // roundings_of() has reported a change of the type.
+    if (is_captured && feed.noted->note.difference.empty()) {
+        for (const auto& each : encoded_bytes_of(change.now, stored))
+            notes_.note_difference(*feed.noted, each);
+    }
     auto& history = feed.noted->note.history;
     auto next = history;
     note_copies(plan.copied_aliases, next);
