@@ -193,11 +193,11 @@ def only_the_second_back_fill_without_a_key_is_a_problem(sync):
         insert into first select generate_series(1, 5000)""")
     sync.start(source={"format": "debezium"}).equal("first")
     sync.source("""create table t(v int); alter table t replica identity full;
-        insert into t select generate_series(1, 5000)""")
+        insert into t select generate_series(1, 5000); delete from t where v < 4000""")
     sync.equal("t")
     sync.streaming()
     assert "problems" not in sync.weir.page("/health")
-    sync.source("delete from t where v < 4000; alter table t add w int default 1")
+    sync.source("alter table t add w int default 1")
     wait_for_problem(sync, "table public.t has rows without a key")
 
 

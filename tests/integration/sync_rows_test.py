@@ -275,19 +275,27 @@ def the_placeholder_of_a_decimal_array_keeps_its_value(sync):
 
 
 @full_scenario
-def a_decimal_that_gains_digits_is_a_problem(sync):
+def a_decimal_that_gains_digits_is_a_problem(sync, sink=None):
     def price(scale):
         return {"field": "v", "type": "bytes", "name": "org.apache.kafka.connect.data.Decimal",
                 "parameters": {"scale": str(scale)}}
 
     sync.target("create table items(id int primary key, v numeric(6, 1))")
-    sync.start_sink()
+    sync.start_sink(sink)
     sync.produce(debezium_event("c", {"id": 1, "v": "AQ=="}, price(1)))
     sync.expect("select v::text from items", "0.1")
     assert "has the type" not in sync.weir.log()
     sync.restart_sink()
-    sync.produce(debezium_event("c", {"id": 2, "v": "AQ=="}, price(3)))
-    wait_for_problem(sync, "column v of table public.items has the type numeric.6,1., which rounds")
+    for row, scale in (2, 4), (3, 3):
+        sync.produce(debezium_event("c", {"id": row, "v": "AQ=="}, price(scale)))
+        sync.expect("select max(id) from items", row)
+        wait_for_problem(sync, "column v of table public.items has the type numeric.6,1., which")
+
+
+@full_scenario
+def an_unwrapped_decimal_that_gains_digits_is_a_problem(sync):
+    a_decimal_that_gains_digits_is_a_problem(sync, {
+        "table": "items", "insert.mode": "upsert", "smt": [{"type": "ExtractNewRecordState"}]})
 
 
 @full_scenario

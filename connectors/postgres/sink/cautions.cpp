@@ -39,7 +39,10 @@ bool lacks_digits(const target_column& column, const outline_column& source) {
 std::string caution_of(const target_column& column, const outline_column& source, bool is_exact) {
     if (column.is_generated) return "is generated, so the source's values are not written";
     const auto& type = is_exact ? column.base_type : column.cast_type;
-    if (column.family == type_family::decimal && lacks_digits(column, source))
+    // Milliseconds stand for 0 to 3 digits in the source, and microseconds for 4 to 6.
+    const bool is_coarser = column.family == type_family::decimal ||
+                            (source.digits > 3 && digits_of(column.base_type) <= 3);
+    if (is_coarser && lacks_digits(column, source))
         return "has the type " + column.base_type + ", which has fewer digits than the source's";
     if (!may_round(column) || source.base_type().ends_with(type)) return {};
     if (column.family == type_family::decimal && source.base_type().starts_with("numeric") &&
@@ -176,7 +179,8 @@ std::vector<std::string> conversions_of(const table_outline& records, const targ
             column.family == type_family::number || column.family == type_family::decimal;
         const bool has_digits =
             column.family == type_family::decimal && each.digits && !lacks_digits(column, each);
-        if ((rounds(column, each.type) && !has_digits) || (is_number && each.type == "text"))
+        const bool parses = is_number || column.family == type_family::bytea;
+        if ((rounds(column, each.type) && !has_digits) || (parses && each.type == "text"))
             out.push_back("column " + each.name + " of table " + table.name.text() +
                           " has the type " + column.declared_type +
                           ", which may round or alter the records' " + each.type);
@@ -234,12 +238,25 @@ std::vector<std::string> encoded_bytes_of(const table_outline& records, const ta
         if (records.is_exact || !index || element_of(each.type) != "text" ||
             table.columns[*index].family != type_family::bytea)
             continue;
-        out.push_back("column " + each.name + " of table " + table.name.text() +
-                      " is bytea, but its values arrive as text, which may be hex or base64; make "
-                      "the column text, or set binary.handling.mode = bytes in Debezium and write "
-                      "the topic again; ");
+        out.push_back(
+            "column " + each.name + " of table " + table.name.text() +
+            " is bytea, but its values arrive as text, which may be hex or base64; make "
+            "the column text, or set binary.handling.mode = bytes in the source and write "
+            "the topic again; ");
     }
     return out;
+}
+
+std::vector<std::string> undone_roundings_of(const outline_change& change,
+                                             const target_table& table, bool is_captured) {
+    auto now = change.now;
+    // Fewer digits than before may still be too many.
+    std::erase_if(now.columns, [&](const outline_column& each) {
+        const auto index = table.index_of(each.name);
+        return index && table.columns[*index].family == type_family::decimal &&
+               lacks_digits(table.columns[*index], each);
+    });
+    return roundings_of({now, change.before}, table, is_captured);
 }
 
 std::vector<std::string> roundings_of(const outline_change& change, const target_table& table,

@@ -33,7 +33,11 @@ std::string exposure_of(const outline_change& change, const sink_options& option
 // finer.
 std::vector<std::string> roundings_of(const outline_change& change, const target_table& table,
                                       bool is_captured);
-// Likewise for each bytea column of a copy that gets strings. Nothing in them shows an encoding.
+// The texts of roundings_of() that no longer hold, because the change undoes an earlier one.
+std::vector<std::string> undone_roundings_of(const outline_change& change,
+                                             const target_table& table, bool is_captured);
+// Like roundings_of(), for each bytea column of a copy that gets strings. Nothing in them shows an
+// encoding.
 std::vector<std::string> encoded_bytes_of(const table_outline& records, const target_table& table);
 
 }  // namespace weir::connectors::postgres

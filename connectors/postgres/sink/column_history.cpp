@@ -49,6 +49,10 @@ std::optional<table_outline> with_history(std::optional<table_outline> before,
         if (history.successors.contains(each.name))
             added.successor = history.successors.at(each.name);
     }
+    for (auto& each : before->columns) {
+        if (!each.digits && history.digits.contains(each.name))
+            each.digits = history.digits.at(each.name);
+    }
     return has_outline || !before->columns.empty() ? before : std::nullopt;
 }
 
@@ -74,6 +78,13 @@ column_history next_history(column_history history, const outline_change& change
             history.types[each.name] = each.type;
     }
     std::erase_if(history.types, [&](const auto& each) { return !table.index_of(each.first); });
+    for (const auto* outline : {&change.before, &change.now}) {
+        for (const auto& each : outline->columns) {
+            if (each.digits) history.digits[each.name] = *each.digits;
+        }
+    }
+    std::erase_if(history.digits,
+                  [&](const auto& each) { return !history.types.contains(each.first); });
     history.absent.clear();
     for (const auto& [name, type] : history.types) {
         if (change.now.find(name) == nullptr) history.absent.insert(name);

@@ -10,6 +10,7 @@ namespace weir::connectors::postgres {
 
 struct column_history {
     std::map<std::string, std::string> types = {};
+    std::map<std::string, std::int16_t> digits = {};  // see outline_column::digits
     std::set<std::string> absent = {};  // of those, the ones that the last records lacked
     // Maps the old name of a renamed Avro field to the column that the sink copied it into.
     std::map<std::string, std::string> successors = {};

@@ -14,7 +14,7 @@ struct keyless_row {
     bool begins_load = false;  // by its header; a snapshot's first row also has a marker for that
     // The table has older rows. Rows of other partitions may have been written first but be newer.
     bool follows_rows = false;
-    bool has_key = false;  // it only begins a snapshot, in which other rows may have a null key
+    bool has_key = false;  // a snapshot's first row, whose key has no null but others may
 };
 
 class keyless_loads {

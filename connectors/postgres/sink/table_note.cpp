@@ -37,6 +37,8 @@ void read_schema_notes(const base::json::value& from, table_note& into) {
         into.former_names[name] = each.string();
     for (const auto& [name, each] : from["column_types"].members())
         into.history.types[name] = each.string();
+    for (const auto& [name, each] : from["column_digits"].members())
+        into.history.digits[name] = static_cast<std::int16_t>(each.integer().value_or(0));
     for (const auto& each : from["absent_columns"].items())
         into.history.absent.emplace(each.string());
     for (const auto& [name, each] : from["successors"].members())
@@ -79,6 +81,7 @@ void write_schema_notes(const table_note& note, base::json::value& into) {
     set_map("former_names", note.former_names, [](const std::string& name) { return value(name); });
     const auto& history = note.history;
     set_map("column_types", history.types, [](const std::string& type) { return value(type); });
+    set_map("column_digits", history.digits, [](std::int64_t each) { return value(each); });
     if (!history.absent.empty()) into.set("absent_columns", value::array_of(history.absent));
     set_map("successors", history.successors, [](const std::string& name) { return value(name); });
     if (note.target_id != 0) into.set("target_oid", note.target_id);

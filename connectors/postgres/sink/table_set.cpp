@@ -394,6 +394,7 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
         if (auto loaded = reload(table); !loaded) return loaded;
     }
     if (table.writer && !is_shared(feed)) note_types(feed, {before, now}, *plan);
+    if (table.writer) note_encoded_bytes(feed, now);
     return {};
 }
 
@@ -436,20 +437,22 @@ std::optional<table_outline> table_set::outline_before(const table_feed& feed,
     return out;
 }
 
+void table_set::note_encoded_bytes(table_feed& feed, const table_outline& outline) {
+    if (outline.is_view || !(feed.has_events || feed.noted->is_copy)) return;
+    // A column that was bytea in the source has the problem of note_types() instead.
+    if (feed.noted->note.difference.contains("has the type bytea")) return;
+    for (const auto& each : encoded_bytes_of(outline, feed.table->writer->table()))
+        notes_.note_difference(*feed.noted, each);
+}
+
 void table_set::note_types(table_feed& feed, const outline_change& change,
                            const evolution_plan& plan) {
     const auto& stored = feed.table->writer->table();
     const bool is_captured = feed.has_events || feed.noted->is_copy;
-    // The problem ends if the change of the type is undone.
-    for (const auto& each : roundings_of({change.now, change.before}, stored, is_captured))
+    for (const auto& each : undone_roundings_of(change, stored, is_captured))
         notes_.forget_difference(*feed.noted, each);
     for (const auto& each : roundings_of(change, stored, is_captured))
         notes_.note_difference(*feed.noted, each);
-    // roundings_of() has reported a change of the type.
-    if (is_captured && feed.noted->note.difference.empty()) {
-        for (const auto& each : encoded_bytes_of(change.now, stored))
-            notes_.note_difference(*feed.noted, each);
-    }
     auto& history = feed.noted->note.history;
     auto next = history;
     note_copies(plan.copied_aliases, next);
@@ -517,7 +520,7 @@ void table_set::forget_unsure_defaults(table_feed& feed, table_outline& outline)
         const bool is_added = feed.outline && feed.outline->find(each.name) == nullptr;
         if (!each.missing || (is_extension && is_added && !is_stored(each.name))) continue;
         each.missing.reset();
-        if (options_.uses_field_defaults) continue;
+        if (options_.uses_field_defaults && each.aliases.empty() && !is_stored(each.name)) continue;
         // The rows get the values of an alias instead.
         if (table.writer && options_.writes(feed.stored.topic, each.name) &&
             (is_added || !is_stored(each.name)) && std::ranges::none_of(each.aliases, is_stored))

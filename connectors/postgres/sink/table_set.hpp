@@ -143,6 +143,7 @@ class table_set {
     void find_later_columns(table_feed& feed, const table_outline& outline,
                             const weir_record& record);
     std::string find_exposure(const table_feed& feed, const table_outline& outline) const;
+    void note_encoded_bytes(table_feed& feed, const table_outline& outline);
     void note_types(table_feed& feed, const outline_change& change, const evolution_plan& plan);
     database_result<void> fit(table_feed& feed, const table_outline& outline,
                               const weir_record& record);

@@ -372,11 +372,14 @@ void stream_events::write_chunk(lsn at, std::uint32_t transaction_id) {
                               : "";
     if (with_.exact != nullptr) return with_.exact->watermark(*backfill_, place, excluded);
     const transaction_context blocking = {.id = transaction_id, .committed_us = now_us_};
-    const bool begins_keyless_load = !rows.empty() && chunk->begins_table && !chunk->is_partial &&
-                                     record_key(chunk->of->of, with_.settings->events).empty();
+    if (chunk != nullptr && chunk->begins_table) {
+        const bool is_keyless = chunk->of && !chunk->is_partial &&
+                                record_key(chunk->of->of, with_.settings->events).empty();
+        unmarked_load_ = is_keyless ? chunk->of->of.id : 0;
+    }
     for (std::size_t index = 0; index < rows.size(); ++index) {
         place.excluded = index == 0 ? std::string_view(excluded) : "";
-        place.begins_keyless_load = index == 0 && begins_keyless_load;
+        place.begins_keyless_load = std::exchange(unmarked_load_, 0) == rows[index].of->id;
         place.snapshot = backfill_->marker(index);
         const bool is_blocking = place.snapshot != snapshot_marker::incremental;
         (void)with_.writer->row(rows[index], is_blocking ? &blocking : nullptr, place);

@@ -128,6 +128,7 @@ class stream_events {
     pgoutput::relation_cache relations_;
     std::unique_ptr<backfill> backfill_;
     bool saw_watermark_ = false;
+    oid unmarked_load_ = 0;    // a table without a key whose back-fill has had no row yet
     bool ends_batch_ = false;  // the current transaction has a signal, or begins a blocking read
     key_collisions collisions_;
     replication* stream_ = nullptr;
