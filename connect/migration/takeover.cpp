@@ -138,6 +138,7 @@ void plan_takeover(section& connector, const saved_connector& saved, const flat_
     connector.set("use_search_path", "true");
     connector.set("keep_marked_rows", "true");
     connector.set("use_field_defaults", "true");
+    connector.set("fill_record_columns", "false");
 }
 
 }  // namespace weir::connect::migration

@@ -306,5 +306,31 @@ def text_for_the_bytes_of_a_copy_is_a_problem(sync):
     wait_for_problem(sync, "is bytea, but its values arrive as text")
 
 
+@full_scenario
+def earlier_rows_may_have_another_notation(sync):
+    sync.target("""create table items(id float8 primary key, v text, _timestamp timestamptz);
+        insert into items values (1.1::real, '{1}')""")
+    sync.start_sink({"fill_record_columns": False})
+    key, event = debezium_event("c", {"id": 1.1, "v": [1]},
+                                {"field": "v", "type": "array", "items": {"type": "int32"}})
+    for row in event["schema"]["fields"][:2]:
+        row["fields"][0]["type"] = "float"
+    sync.produce((key, event))
+    wait_for_problem(sync, "column id of table public.items has the type double precision, in")
+    assert "another notation of the records' integer[]" in sync.weir.log()
+    sync.expect("select count(*), count(_timestamp) from items", (2, 0))
+
+
+@full_scenario
+def a_dropped_column_is_not_filled_from_the_record(sync):
+    sync.source("create table t(id int primary key, n int, _value text)")
+    sync.start().apply("t", "insert into t values (1, 1, 'v')")
+    sync.source("alter table t drop _value; update t set n = 2")
+    sync.expect("select n, _value from t", (2, "v"))
+    sync.restart_sink()
+    sync.source("update t set n = 3")
+    sync.expect("select n, _value from t", (3, "v"))
+
+
 if __name__ == "__main__":
     main()

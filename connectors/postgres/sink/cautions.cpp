@@ -247,6 +247,15 @@ std::vector<std::string> encoded_bytes_of(const table_outline& records, const ta
     return out;
 }
 
+bool has_several_notations(const outline_column& records, const target_column& column) {
+    const auto& type = records.type;
+    if (type == "real" || type == "double precision")
+        return column.cast_type != type && column.cast_type != "real";
+    if (!is_text(column.cast_type) || column.is_array) return false;
+    return type.ends_with("[]") || type.starts_with("time") || type == "interval" ||
+           type == "bytea";
+}
+
 std::vector<std::string> undone_roundings_of(const outline_change& change,
                                              const target_table& table, bool is_captured) {
     auto now = change.now;

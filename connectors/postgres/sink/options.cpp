@@ -33,6 +33,11 @@ constexpr sdk::option sink_option_rows[] = {
      .initial = "false",
      .text = "Whether a flat row whose __op is d is written like any other, as by JDBC sinks. "
              "Otherwise it is a delete."},
+    {.name = "fill_record_columns",
+     .type = WEIR_OPTION_BOOLEAN,
+     .initial = "true",
+     .text = "Whether the columns _topic, _partition, _offset, _timestamp, _key and _value are "
+             "filled from the record. JDBC sinks do not do that."},
     {.name = "use_field_defaults",
      .type = WEIR_OPTION_BOOLEAN,
      .initial = "false",
@@ -270,6 +275,8 @@ sink_options read_sink_options(const sdk::settings& given) {
     out.folds_names = given.has("quote.identifiers") && !given.boolean("quote.identifiers");
     out.uses_field_defaults =
         given.has("use_field_defaults") && given.boolean("use_field_defaults");
+    out.fills_record_columns =
+        !given.has("fill_record_columns") || given.boolean("fill_record_columns");
     out.keeps_marked_rows = given.has("keep_marked_rows") && given.boolean("keep_marked_rows");
     if (given.has("unavailable.value.placeholder"))
         out.placeholder = given.text("unavailable.value.placeholder");

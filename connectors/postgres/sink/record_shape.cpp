@@ -163,7 +163,9 @@ row_mapping::row_mapping(record_shape shape, const target_table& table, const si
     for (std::size_t index = 0; index < std::size(record_columns); ++index) {
         const auto name = index < positions.size() ? positions[index] : record_columns[index].first;
         const auto column = member_for(name, {}).column;
-        if (column != SIZE_MAX)
+        const bool is_filled =
+            options.fills_record_columns && !shape_.former_columns.contains(std::string(name));
+        if (column != SIZE_MAX && (is_filled || std::ranges::count(key_, column) > 0))
             record_columns_.emplace_back(static_cast<record_column>(index), column);
     }
 }

@@ -1,6 +1,8 @@
 // row_mapping: how the records of one shape become writes to one target table. Pure.
 #pragma once
 
+#include <set>
+
 #include "connect/data/row_form.hpp"
 #include "connect/data/toast_placeholder.hpp"
 #include "connectors/postgres/sink/outline.hpp"
@@ -18,6 +20,8 @@ struct record_shape {
     bool is_event = false;
     bool has_null_key = false;  // a row of a view, such as the group of nulls
     bool only_deletes = false;  // the table may not be ready for rows with this key
+    // Of a captured table. The sink must not fill one that is named like a record column.
+    std::set<std::string> former_columns = {};
 };
 
 // A member of an event's `source`, as text; empty if there is none.

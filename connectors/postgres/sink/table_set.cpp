@@ -6,6 +6,7 @@
 #include "connectors/postgres/sink/column_history.hpp"
 #include "connectors/postgres/sink/evolution.hpp"
 #include "connectors/postgres/sink/field_lists.hpp"
+#include "connectors/postgres/sink/type_checks.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -393,8 +394,7 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
         table.has_deleted |= now.is_exact;  // a step may have emptied it
         if (auto loaded = reload(table); !loaded) return loaded;
     }
-    if (table.writer && !is_shared(feed)) note_types(feed, {before, now}, *plan);
-    if (table.writer) note_encoded_bytes(feed, now);
+    if (table.writer) check_types(*this, feed, {before, now}, *plan);
     return {};
 }
 
@@ -435,33 +435,6 @@ std::optional<table_outline> table_set::outline_before(const table_feed& feed,
     };
     if (out && !feed.outline) std::erase_if(out->columns, is_left_out);
     return out;
-}
-
-void table_set::note_encoded_bytes(table_feed& feed, const table_outline& outline) {
-    if (outline.is_view || !(feed.has_events || feed.noted->is_copy)) return;
-    // A column that was bytea in the source has the problem of note_types() instead.
-    if (feed.noted->note.difference.contains("has the type bytea")) return;
-    for (const auto& each : encoded_bytes_of(outline, feed.table->writer->table()))
-        notes_.note_difference(*feed.noted, each);
-}
-
-void table_set::note_types(table_feed& feed, const outline_change& change,
-                           const evolution_plan& plan) {
-    const auto& stored = feed.table->writer->table();
-    const bool is_captured = feed.has_events || feed.noted->is_copy;
-    for (const auto& each : undone_roundings_of(change, stored, is_captured))
-        notes_.forget_difference(*feed.noted, each);
-    for (const auto& each : roundings_of(change, stored, is_captured))
-        notes_.note_difference(*feed.noted, each);
-    auto& history = feed.noted->note.history;
-    auto next = history;
-    note_copies(plan.copied_aliases, next);
-    next = next_history(std::move(next), change, stored, feed.has_events || change.now.is_view);
-    for (const auto& each : uncopied_aliases_of(change, stored, next, plan.copied_aliases))
-        notes_.note_difference(*feed.noted, each);
-    if (next == history) return;
-    history = std::move(next);
-    notes_.note_change(*feed.noted);
 }
 
 database_result<void> table_set::fit_untyped(table_feed& feed, table_outline keys,
@@ -552,6 +525,21 @@ void table_set::use_field_defaults(const table_feed& feed, const connect::data::
     }
 }
 
+void table_set::warn_of_table(const table_feed& feed, const record_shape& shape) {
+    const auto& table = feed.table->writer->table();
+    const bool may_fail =
+        feed.has_events && !options_.skips_triggers && !table.strict_foreign_keys.empty();
+    if (may_fail) warn_once(table.foreign_key_obstacle(table.strict_foreign_keys));
+    for (const auto& each :
+         cautions_of(&table, feed.has_events && feed.outline ? &*feed.outline : nullptr, options_))
+        warn_once(each);
+    if (!feed.has_events && shape.schema != nullptr && feed.outline) {
+        for (const auto& each :
+             conversions_of(as_configured(*feed.outline, options_, feed.stored.topic), table))
+            warn_once(each);
+    }
+}
+
 database_result<row_mapping*> table_set::add_mapping(table_feed& feed, record_shape shape,
                                                      const weir_record& record) {
     if (auto done = finish_truncate(feed); !done) return std::unexpected(done.error());
@@ -608,17 +596,9 @@ database_result<row_mapping*> table_set::add_mapping(table_feed& feed, record_sh
     const auto obstacles = table.obstacles({key, feed.has_events}, options_);
     if (!obstacles.empty())
         return is_odd_key ? bad_record(obstacles[0]) : obstacle(base::join(obstacles, " "));
-    const bool may_fail =
-        feed.has_events && !options_.skips_triggers && !table.strict_foreign_keys.empty();
-    if (may_fail) warn_once(table.foreign_key_obstacle(table.strict_foreign_keys));
-    for (const auto& each :
-         cautions_of(&table, feed.has_events && feed.outline ? &*feed.outline : nullptr, options_))
-        warn_once(each);
-    if (!feed.has_events && shape.schema != nullptr && feed.outline) {
-        for (const auto& each :
-             conversions_of(as_configured(*feed.outline, options_, feed.stored.topic), table))
-            warn_once(each);
-    }
+    warn_of_table(feed, shape);
+    if (feed.has_events || feed.noted->is_copy)
+        shape.former_columns = feed.noted->note.history.absent;
     if (feed.mappings.size() == mappings_max) feed.mappings.pop_back();
     return &feed.mappings.emplace_front(std::move(shape), table, options_, feed.stored.topic);
 }

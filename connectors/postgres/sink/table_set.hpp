@@ -143,8 +143,7 @@ class table_set {
     void find_later_columns(table_feed& feed, const table_outline& outline,
                             const weir_record& record);
     std::string find_exposure(const table_feed& feed, const table_outline& outline) const;
-    void note_encoded_bytes(table_feed& feed, const table_outline& outline);
-    void note_types(table_feed& feed, const outline_change& change, const evolution_plan& plan);
+    void warn_of_table(const table_feed& feed, const record_shape& shape);
     database_result<void> fit(table_feed& feed, const table_outline& outline,
                               const weir_record& record);
     database_result<void> fit_untyped(table_feed& feed, table_outline keys,

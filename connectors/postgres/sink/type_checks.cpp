@@ -1,0 +1,67 @@
+#include "connectors/postgres/sink/type_checks.hpp"
+
+#include <algorithm>
+
+#include "connectors/postgres/sink/column_history.hpp"
+
+namespace weir::connectors::postgres {
+namespace {
+
+void check_bytes(table_notes& notes, table_feed& feed, const table_outline& outline) {
+    if (outline.is_view || !(feed.has_events || feed.noted->is_copy)) return;
+    // A column that was bytea in the source has the problem of check_changes() instead.
+    if (feed.noted->note.difference.contains("has the type bytea")) return;
+    for (const auto& each : encoded_bytes_of(outline, feed.table->writer->table()))
+        notes.note_difference(*feed.noted, each);
+}
+
+// Another program has written the table's earlier rows, as before a takeover.
+void check_notations(table_set& tables, table_feed& feed, const table_outline& outline) {
+    auto& notes = tables.notes();
+    if (feed.noted->note.is_owned || notes.began_earlier() || outline.is_exact) return;
+    const auto& table = feed.table->writer->table();
+    for (const auto& each : outline.columns) {
+        const auto index = table.index_of(each.name);
+        if (!index || !has_several_notations(each, table.columns[*index])) continue;
+        const auto text = "column " + each.name + " of table " + table.name.text() +
+                          " has the type " + table.columns[*index].declared_type +
+                          ", in which its earlier rows may have another notation of the records' " +
+                          each.type;
+        if (std::ranges::count(outline.key, each.name) == 0) {
+            tables.warn_once(text);
+        } else {
+            notes.note_difference(*feed.noted,
+                                  text + ", so changes may miss them; change its type, ");
+        }
+    }
+}
+
+void check_changes(table_notes& notes, table_feed& feed, const outline_change& change,
+                   const evolution_plan& plan) {
+    const auto& stored = feed.table->writer->table();
+    const bool is_captured = feed.has_events || feed.noted->is_copy;
+    for (const auto& each : undone_roundings_of(change, stored, is_captured))
+        notes.forget_difference(*feed.noted, each);
+    for (const auto& each : roundings_of(change, stored, is_captured))
+        notes.note_difference(*feed.noted, each);
+    auto& history = feed.noted->note.history;
+    auto next = history;
+    note_copies(plan.copied_aliases, next);
+    next = next_history(std::move(next), change, stored, feed.has_events || change.now.is_view);
+    for (const auto& each : uncopied_aliases_of(change, stored, next, plan.copied_aliases))
+        notes.note_difference(*feed.noted, each);
+    if (next == history) return;
+    history = std::move(next);
+    notes.note_change(*feed.noted);
+}
+
+}  // namespace
+
+void check_types(table_set& tables, table_feed& feed, const outline_change& change,
+                 const evolution_plan& plan) {
+    if (!tables.is_shared(feed)) check_changes(tables.notes(), feed, change, plan);
+    check_bytes(tables.notes(), feed, change.now);
+    check_notations(tables, feed, change.now);
+}
+
+}  // namespace weir::connectors::postgres

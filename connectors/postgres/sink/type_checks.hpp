@@ -1,0 +1,13 @@
+// type_checks: notes a problem where a column's type alters the values of the records, and keeps
+// the history of those types. Belongs to the task's thread.
+#pragma once
+
+#include "connectors/postgres/sink/table_set.hpp"
+
+namespace weir::connectors::postgres {
+
+// Call it after `plan` has fitted the feed's table to `change.now`.
+void check_types(table_set& tables, table_feed& feed, const outline_change& change,
+                 const evolution_plan& plan);
+
+}  // namespace weir::connectors::postgres
