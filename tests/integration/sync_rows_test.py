@@ -332,5 +332,12 @@ def a_dropped_column_is_not_filled_from_the_record(sync):
     sync.expect("select n, _value from t", (3, "v"))
 
 
+@full_scenario
+def an_omitted_value_is_not_filled_from_the_record(sync):
+    sync.source("""create table t(id int primary key, n int, _value text);
+        alter table t alter _value set storage external""")
+    sync.start().apply("t", "insert into t values (1, 1, repeat('v', 9000))", "update t set n = 2")
+
+
 if __name__ == "__main__":
     main()

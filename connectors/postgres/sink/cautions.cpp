@@ -39,9 +39,10 @@ bool lacks_digits(const target_column& column, const outline_column& source) {
 std::string caution_of(const target_column& column, const outline_column& source, bool is_exact) {
     if (column.is_generated) return "is generated, so the source's values are not written";
     const auto& type = is_exact ? column.base_type : column.cast_type;
-    // Milliseconds stand for 0 to 3 digits in the source, and microseconds for 4 to 6.
+    // A timestamp in milliseconds has 0 to 3 digits in the source, and one in microseconds more.
     const bool is_coarser = column.family == type_family::decimal ||
-                            (source.digits > 3 && digits_of(column.base_type) <= 3);
+                            (column.family == type_family::timestamp && source.digits > 3 &&
+                             digits_of(column.base_type) <= 3);
     if (is_coarser && lacks_digits(column, source))
         return "has the type " + column.base_type + ", which has fewer digits than the source's";
     if (!may_round(column) || source.base_type().ends_with(type)) return {};
@@ -252,8 +253,8 @@ bool has_several_notations(const outline_column& records, const target_column& c
     if (type == "real" || type == "double precision")
         return column.cast_type != type && column.cast_type != "real";
     if (!is_text(column.cast_type) || column.is_array) return false;
-    return type.ends_with("[]") || type.starts_with("time") || type == "interval" ||
-           type == "bytea";
+    return type.ends_with("[]") || type.starts_with("time") || type == "date" ||
+           type == "interval" || type == "bytea";
 }
 
 std::vector<std::string> undone_roundings_of(const outline_change& change,
@@ -262,8 +263,7 @@ std::vector<std::string> undone_roundings_of(const outline_change& change,
     // Fewer digits than before may still be too many.
     std::erase_if(now.columns, [&](const outline_column& each) {
         const auto index = table.index_of(each.name);
-        return index && table.columns[*index].family == type_family::decimal &&
-               lacks_digits(table.columns[*index], each);
+        return index && lacks_digits(table.columns[*index], each);
     });
     return roundings_of({now, change.before}, table, is_captured);
 }

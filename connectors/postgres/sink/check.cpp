@@ -180,7 +180,7 @@ class target_check {
     void check_columns(const target_table& table, const table_outline& outline) {
         if (!options_.skips_triggers && !table.strict_foreign_keys.empty())
             report(table.foreign_key_obstacle(table.strict_foreign_keys));
-        const auto filled = with_record_columns(outline);
+        const auto filled = options_.fills_record_columns ? with_record_columns(outline) : outline;
         for (const auto& each : table.columns) {
             if (!each.can_move_sequence && outline.find(each.name) != nullptr)
                 report(table.sequence_obstacle(each));

@@ -20,7 +20,7 @@ struct record_shape {
     bool is_event = false;
     bool has_null_key = false;  // a row of a view, such as the group of nulls
     bool only_deletes = false;  // the table may not be ready for rows with this key
-    // Of a captured table. The sink must not fill one that is named like a record column.
+    // Of change events. The sink must not fill one that is named like a record column.
     std::set<std::string> former_columns = {};
 };
 
@@ -57,7 +57,10 @@ class row_mapping {
     bool has_content() const { return has_content_; }
     // The same for the last row alone.
     bool has_row_content() const { return has_row_content_; }
-    bool takes_text() const { return table_->index_of("message") || table_->index_of("_value"); }
+    bool takes_text() const {
+        return table_->index_of("message") ||
+               (options_->fills_record_columns && table_->index_of("_value"));
+    }
 
     // `is_update`: the record may lack unchanged values.
     mapped<std::span<sink_cell>> row_of(const weir_record& record, bool is_update,

@@ -444,6 +444,10 @@ database_result<void> table_set::fit_untyped(table_feed& feed, table_outline key
         return obstacle("table " + feed.table->name.text() +
                         " does not exist, and the events in topic " + feed.stored.topic +
                         " have no types; CREATE TABLE it, or write the events with their schemas");
+    if (!options_.fills_record_columns)
+        return obstacle("table " + feed.table->name.text() +
+                        " does not exist, and the records in topic " + feed.stored.topic +
+                        " have no types; CREATE TABLE it, or set fill_record_columns = true");
     if (options_.inserts > insert_mode::insert)
         host_.warn("the records in topic " + feed.stored.topic + " have no types, so table " +
                    feed.table->name.text() +
@@ -597,8 +601,7 @@ database_result<row_mapping*> table_set::add_mapping(table_feed& feed, record_sh
     if (!obstacles.empty())
         return is_odd_key ? bad_record(obstacles[0]) : obstacle(base::join(obstacles, " "));
     warn_of_table(feed, shape);
-    if (feed.has_events || feed.noted->is_copy)
-        shape.former_columns = feed.noted->note.history.absent;
+    if (feed.has_events) shape.former_columns = feed.noted->note.history.absent;
     if (feed.mappings.size() == mappings_max) feed.mappings.pop_back();
     return &feed.mappings.emplace_front(std::move(shape), table, options_, feed.stored.topic);
 }

@@ -69,6 +69,7 @@ class table_set {
     database_result<void> load();
     // Makes the notes watch the tables of these topics, before their next record.
     database_result<void> find_notes(const std::set<std::string>& topics);
+    const sink_options& options() const { return options_; }
     table_notes& notes() { return notes_; }
     hidden_columns& hidden() { return hidden_; }
     std::vector<std::string> quoted_names() const;

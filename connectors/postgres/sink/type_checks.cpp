@@ -9,8 +9,6 @@ namespace {
 
 void check_bytes(table_notes& notes, table_feed& feed, const table_outline& outline) {
     if (outline.is_view || !(feed.has_events || feed.noted->is_copy)) return;
-    // A column that was bytea in the source has the problem of check_changes() instead.
-    if (feed.noted->note.difference.contains("has the type bytea")) return;
     for (const auto& each : encoded_bytes_of(outline, feed.table->writer->table()))
         notes.note_difference(*feed.noted, each);
 }
@@ -18,7 +16,10 @@ void check_bytes(table_notes& notes, table_feed& feed, const table_outline& outl
 // Another program has written the table's earlier rows, as before a takeover.
 void check_notations(table_set& tables, table_feed& feed, const table_outline& outline) {
     auto& notes = tables.notes();
-    if (feed.noted->note.is_owned || notes.began_earlier() || outline.is_exact) return;
+    const bool is_owned = std::ranges::any_of(feed.table->feeds, [](const table_feed* each) {
+        return each->noted != nullptr && each->noted->note.is_owned;
+    });
+    if (is_owned || notes.began_earlier() || outline.is_exact) return;
     const auto& table = feed.table->writer->table();
     for (const auto& each : outline.columns) {
         const auto index = table.index_of(each.name);
@@ -27,7 +28,8 @@ void check_notations(table_set& tables, table_feed& feed, const table_outline& o
                           " has the type " + table.columns[*index].declared_type +
                           ", in which its earlier rows may have another notation of the records' " +
                           each.type;
-        if (std::ranges::count(outline.key, each.name) == 0) {
+        if (std::ranges::count(outline.key, each.name) == 0 ||
+            tables.options().inserts == insert_mode::insert) {
             tables.warn_once(text);
         } else {
             notes.note_difference(*feed.noted,
