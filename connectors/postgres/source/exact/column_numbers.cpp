@@ -50,6 +50,25 @@ bool number_by_position(numbered_columns& streamed, const table_layout& before,
     return !skips_number(streamed, before, now);
 }
 
+// A column that existed before and still exists is in every row between, whatever its name was.
+bool number_as_remaining(numbered_columns& streamed, const table_layout& before,
+                         const catalogue_columns& now) {
+    auto remaining = before.columns;
+    std::erase_if(remaining,
+                  [&](const auto& each) { return !has_number(now.captured, each.number); });
+    const auto has_unknown = std::ranges::count(before.columns, 0, &numbered_column::number) > 0;
+    if (has_unknown || remaining.size() != streamed.size()) return false;
+    for (std::size_t index = 0; index < streamed.size(); ++index) {
+        auto& each = streamed[index];
+        each.number = remaining[index].number;
+        // A rule may have excluded a column under another name.
+        if (each.name != remaining[index].name &&
+            number_of_column(now.captured, each.name) != each.number)
+            return false;
+    }
+    return true;
+}
+
 // The same names are the same columns, unless the last one was dropped and added again.
 bool number_as_before(numbered_columns& streamed, const table_layout& before,
                       const catalogue_columns& now) {
@@ -76,6 +95,7 @@ bool number_columns(numbered_columns& streamed, const table_layout& before,
     if (has_names && continues_layout(streamed, before, now)) return true;
     if (!is_first && number_by_position(streamed, before, now)) return true;
     if (!is_first && number_as_before(streamed, before, now)) return true;
+    if (!is_first && number_as_remaining(streamed, before, now)) return true;
     // Probably nothing has changed yet. Without numbers, a sink could not follow the later renames
     // once for all partitions.
     if (!has_names && number_by_name(streamed, before.columns) && streamed == before.columns)

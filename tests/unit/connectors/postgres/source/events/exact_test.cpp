@@ -57,6 +57,7 @@ TEST(exact_format, infers_attnums_only_where_they_are_certain) {
         {"ab", "ab", "axb", "12"},      // the name passes to a new column later
         {"ab", "ax", "ayx", "12"},      // likewise, after a rename
         {"abc", "abc", "a.cb", "123"},  // dropped and added later
+        {"abc", "ac", "x.cd", "13"},    // dropped, and renamed later
         {"ab", "ab", "", "12"},         // the table is gone
         {"ab", "ab", "a.b", "13?"},     // dropped and added, before or after the row
         {"a", "ab", "a.b", "13?"},      // added, dropped and added
