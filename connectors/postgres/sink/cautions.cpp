@@ -252,6 +252,11 @@ bool has_several_notations(const outline_column& records, const target_column& c
     const auto& type = records.type;
     if (type == "real" || type == "double precision")
         return column.cast_type != type && column.cast_type != "real";
+    // JDBC sinks convert between these in their local time zone, and cut an interval's fraction.
+    if (column.family == type_family::timestamp &&
+        (type == "date" || type.starts_with("timestamp")))
+        return type.contains("with time") != column.cast_type.contains("with time");
+    if (column.family == type_family::interval) return type == "interval";
     if (!is_text(column.cast_type) || column.is_array) return false;
     return type.ends_with("[]") || type.starts_with("time") || type == "date" ||
            type == "interval" || type == "bytea";

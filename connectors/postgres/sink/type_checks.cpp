@@ -33,7 +33,7 @@ void check_notations(table_set& tables, table_feed& feed, const table_outline& o
             tables.warn_once(text);
         } else {
             notes.note_difference(*feed.noted,
-                                  text + ", so changes may miss them; change its type, ");
+                                  text + ", so changes may miss them; give it the records' type, ");
         }
     }
 }
