@@ -316,8 +316,8 @@ def earlier_rows_may_have_another_notation(sync):
     for row in event["schema"]["fields"][:2]:
         row["fields"][0]["type"] = "float"
     sync.produce((key, event))
-    wait_for_problem(sync, "column id of table public.items has the type double precision, in")
-    assert "another notation of the records' integer[]" in sync.weir.log()
+    wait_for_problem(sync, "may have another notation than this sink's in column id, so")
+    assert "another notation than this sink's in column v" in sync.weir.log()
     sync.expect("select count(*), count(_timestamp) from items", (2, 0))
 
 
@@ -337,6 +337,27 @@ def an_omitted_value_is_not_filled_from_the_record(sync):
     sync.source("""create table t(id int primary key, n int, _value text);
         alter table t alter _value set storage external""")
     sync.start().apply("t", "insert into t values (1, 1, repeat('v', 9000))", "update t set n = 2")
+
+
+@full_scenario
+def earlier_keys_may_be_of_another_time_zone(sync):
+    sync.target("""create table items(id timestamptz primary key, v interval);
+        insert into items values (now())""")
+    sync.start_sink({"insert.mode": "insert"})
+    key, event = debezium_event("c", {"id": 0, "v": 1}, {
+        "field": "v", "type": "int64", "name": "io.debezium.time.MicroDuration"})
+    for row in event["schema"]["fields"][:2]:
+        row["fields"][0].update(type="int64", name="io.debezium.time.MicroTimestamp")
+    sync.produce((key, event))
+    wait_for_problem(sync, "may have times of another zone than UTC in column id, so")
+    assert "no fractions of a second in column v" in sync.weir.log()
+
+
+@full_scenario
+def untyped_records_need_a_table_without_record_columns(sync):
+    sync.start_sink({"fill_record_columns": False})
+    sync.produce({"a": 1})
+    wait_for_problem(sync, "CREATE TABLE it, or set fill_record_columns = true")
 
 
 if __name__ == "__main__":

@@ -252,7 +252,10 @@ bool has_several_notations(const outline_column& records, const target_column& c
     const auto& type = records.type;
     if (type == "real" || type == "double precision")
         return column.cast_type != type && column.cast_type != "real";
-    // JDBC sinks convert between these in their local time zone, and cut an interval's fraction.
+    // An Avro instant, which Confluent's sink stores in UTC. Debezium's has no digits.
+    if (records.digits && type.contains("with time") && column.family == type_family::timestamp)
+        return false;
+    // Debezium's sink converts these in its local time zone, and cuts off an interval's fraction.
     if (column.family == type_family::timestamp &&
         (type == "date" || type.starts_with("timestamp")))
         return type.contains("with time") != column.cast_type.contains("with time");

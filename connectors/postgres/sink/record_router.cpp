@@ -258,7 +258,8 @@ database_result<void> record_router::add_row(const routed& input, const weir_rec
     if (!row) return bad_record(row.error());
     if (value.is_text() && tables_.tolerates() && !mapping.takes_text())
         return bad_record(
-            "the value is not a JSON object, and the table has no column message or _value");
+            std::string("the value is not a JSON object, and the table has no column message") +
+            (options_.fills_record_columns ? " or _value" : "; fill_record_columns is false"));
     const bool loses_values = input.feed.noted->note.has_types && !mapping.has_row_content() &&
                               mapping.shape().schema == nullptr;
     if (loses_values && value.is_text() && key.empty() && !tables_.notes().began_earlier())

@@ -163,10 +163,10 @@ row_mapping::row_mapping(record_shape shape, const target_table& table, const si
     for (std::size_t index = 0; index < std::size(record_columns); ++index) {
         const auto name = index < positions.size() ? positions[index] : record_columns[index].first;
         const auto column = member_for(name, {}).column;
-        // An edit of primary.key.mode also removes a position column from the outline.
-        const bool is_of_source =
-            std::ranges::count(types.omitted, name) > 0 ||
-            (index >= positions.size() && shape_.former_columns.contains(std::string(name)));
+        // An edit of primary.key.mode removes the position columns from the outline too.
+        const bool was_dropped =
+            index >= positions.size() && shape_.former_columns.contains(std::string(name));
+        const bool is_of_source = was_dropped || std::ranges::count(types.omitted, name) > 0;
         const bool is_filled = options.fills_record_columns && !is_of_source;
         if (column != SIZE_MAX && (is_filled || std::ranges::count(key_, column) > 0))
             record_columns_.emplace_back(static_cast<record_column>(index), column);

@@ -20,7 +20,7 @@ struct record_shape {
     bool is_event = false;
     bool has_null_key = false;  // a row of a view, such as the group of nulls
     bool only_deletes = false;  // the table may not be ready for rows with this key
-    // Of change events. The sink must not fill one that is named like a record column.
+    // Of a captured table. The sink must not fill one that is named like a record column.
     std::set<std::string> former_columns = {};
 };
 

@@ -453,7 +453,10 @@ database_result<void> table_set::fit_untyped(table_feed& feed, table_outline key
                    feed.table->name.text() +
                    " stores each as JSON in _value, with any TOAST placeholders; to get columns, "
                    "write schemas or set types_header in the source");
-    return fit(feed, with_record_columns(std::move(keys)), record);
+    auto done = fit(feed, with_record_columns(std::move(keys)), record);
+    // If typed records follow, these columns must not count as dropped in the source.
+    feed.noted->note.history = {};
+    return done;
 }
 
 database_result<void> table_set::remember(table_feed& feed, table_outline outline,
@@ -601,7 +604,8 @@ database_result<row_mapping*> table_set::add_mapping(table_feed& feed, record_sh
     if (!obstacles.empty())
         return is_odd_key ? bad_record(obstacles[0]) : obstacle(base::join(obstacles, " "));
     warn_of_table(feed, shape);
-    if (feed.has_events) shape.former_columns = feed.noted->note.history.absent;
+    if (feed.has_events || feed.noted->is_copy)
+        shape.former_columns = feed.noted->note.history.absent;
     if (feed.mappings.size() == mappings_max) feed.mappings.pop_back();
     return &feed.mappings.emplace_front(std::move(shape), table, options_, feed.stored.topic);
 }

@@ -13,6 +13,12 @@ void check_bytes(table_notes& notes, table_feed& feed, const table_outline& outl
         notes.note_difference(*feed.noted, each);
 }
 
+std::string difference_in(const target_column& column) {
+    if (column.family == type_family::interval) return "no fractions of a second";
+    if (column.family == type_family::timestamp) return "times of another zone than UTC";
+    return "another notation than this sink's";
+}
+
 // Another program has written the table's earlier rows, as before a takeover.
 void check_notations(table_set& tables, table_feed& feed, const table_outline& outline) {
     auto& notes = tables.notes();
@@ -21,20 +27,22 @@ void check_notations(table_set& tables, table_feed& feed, const table_outline& o
     });
     if (is_owned || notes.began_earlier() || outline.is_exact) return;
     const auto& table = feed.table->writer->table();
+    const bool finds_rows =
+        tables.options().inserts != insert_mode::insert || tables.options().deletes;
     for (const auto& each : outline.columns) {
         const auto index = table.index_of(each.name);
         if (!index || !has_several_notations(each, table.columns[*index])) continue;
-        const auto text = "column " + each.name + " of table " + table.name.text() +
-                          " has the type " + table.columns[*index].declared_type +
-                          ", in which its earlier rows may have another notation of the records' " +
-                          each.type;
-        if (std::ranges::count(outline.key, each.name) == 0 ||
-            tables.options().inserts == insert_mode::insert) {
+        const auto& column = table.columns[*index];
+        const auto text = "the earlier rows of table " + table.name.text() + " may have " +
+                          difference_in(column) + " in column " + each.name;
+        if (!finds_rows || std::ranges::count(outline.key, each.name) == 0) {
             tables.warn_once(text);
-        } else {
-            notes.note_difference(*feed.noted,
-                                  text + ", so changes may miss them; give it the records' type, ");
+            continue;
         }
+        const auto remedy = column.cast_type == each.type
+                                ? "make sure that the topic still has all rows, "
+                                : "change its type to " + each.type + ", ";
+        notes.note_difference(*feed.noted, text + ", so changes may miss them; " + remedy);
     }
 }
 
