@@ -132,6 +132,9 @@ def other_keys(table="create table t (id int primary key)",
         with Worker(body, broker.address) as worker:
             worker.rest.await_trace("shop", "differ from those that Connect wrote")
             assert changes(broker.address, "shop") == [("c", 2)]
+            # On the way back, Debezium needs all of its offset.
+            shown = worker.rest.get("/connectors/shop/offsets")["offsets"][0]["offset"]
+            assert shown == {"lsn": last, "lsn_proc": last, "txId": transaction}, shown
             worker.reload_with(body.split("start_offsets")[0])
             await_equal(lambda: changes(broker.address, "shop"), [("c", 2), ("c", third)])
 

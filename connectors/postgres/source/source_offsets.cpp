@@ -11,7 +11,20 @@ namespace {
 
 using offset_json = base::json::value;
 
+lsn given_lsn(const offset_json& value) {
+    if (value.is_string()) return lsn_from(value.string()).value_or(lsn());
+    return {static_cast<std::uint64_t>(std::max<std::int64_t>(value.integer().value_or(0), 0))};
+}
+
+// Debezium's lsn is that of its last event, which may precede the last commit.
+lsn resume_lsn(const offset_json& offset) {
+    return std::max(given_lsn(offset["lsn"]), given_lsn(offset["lsn_commit"]));
+}
+
 std::string shown_offset(const position& at) {
+    // On the way back, Debezium needs its own offset to skip the changes that it has written.
+    const auto taken_over = offset_json::parse(at.delivered.offset);
+    if (taken_over && resume_lsn(*taken_over) == at.at) return at.delivered.offset;
     auto out = offset_json::object({{"lsn", at.at.bytes}});
     if (at.transaction != 0) out.set("txId", at.transaction);
     if (at.committed_us != 0) out.set("ts_usec", at.committed_us);
@@ -20,11 +33,6 @@ std::string shown_offset(const position& at) {
         out.set("snapshot_completed", false);
     }
     return out.dump();
-}
-
-lsn given_lsn(const offset_json& value) {
-    if (value.is_string()) return lsn_from(value.string()).value_or(lsn());
-    return {static_cast<std::uint64_t>(std::max<std::int64_t>(value.integer().value_or(0), 0))};
 }
 
 // Debezium 2 writes "snapshot": true, and Debezium 3 the kind of the snapshot.
@@ -119,13 +127,13 @@ sdk::outcome move_position(const sdk::offsets_request& request, const source_set
     wanted.has_debezium_defaults = !stored.earlier.has_own_defaults;
     if (stored.log) wanted = *stored.log;
     wanted.delivered = delivered_by_debezium(given);
+    wanted.delivered.offset = given.dump();
     if (is_within_snapshot(given) && wanted.snapshot != snapshot_state::running) {
         return sdk::fatal(
             "The offset belongs to an unfinished snapshot, which this source cannot continue; "
             "delete the offsets to take a snapshot");
     }
-    // Debezium's lsn is that of its last event, which may precede the last commit.
-    const auto at = std::max(given_lsn(given["lsn"]), given_lsn(given["lsn_commit"]));
+    const auto at = resume_lsn(given);
     if (std::exchange(wanted.at, at) != at) {
         wanted.transaction = 0;
         wanted.committed_us = 0;

@@ -134,7 +134,8 @@ std::expected<position, std::string> log_from(const json::value& from) {
     out.has_debezium_defaults = number_in(from["debezium_defaults"]) == 1;
     out.delivered = {.transaction = small(from, "delivered_txid").value_or(0),
                      .last = lsn_from(from["delivered_lsn"].string()).value_or(lsn()),
-                     .count_at_last = small(from, "delivered_count").value_or(0)};
+                     .count_at_last = small(from, "delivered_count").value_or(0),
+                     .offset = std::string(from["delivered_offset"].string())};
     return out;
 }
 
@@ -435,6 +436,7 @@ std::string offset_of(const position& from) {
         out.set("delivered_txid", from.delivered.transaction);
         out.set("delivered_lsn", to_text(from.delivered.last));
         out.set("delivered_count", from.delivered.count_at_last);
+        out.set("delivered_offset", from.delivered.offset);
     }
     return stored_text(out);
 }

@@ -33,6 +33,7 @@ struct delivered_changes {
     std::uint32_t transaction = 0;  // 0: none
     lsn last;
     std::uint32_t count_at_last = 0;  // the rows of a COPY share an LSN
+    std::string offset = {};          // Debezium's, as JSON
 
     bool operator==(const delivered_changes&) const = default;
 };
