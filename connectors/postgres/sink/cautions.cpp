@@ -252,7 +252,8 @@ bool has_several_notations(const outline_column& records, const target_column& c
     const auto& type = records.type;
     if (type == "real" || type == "double precision")
         return column.cast_type != type && column.cast_type != "real";
-    // An Avro instant, which Confluent's sink stores in UTC. Debezium's has no digits.
+    // Of the times with a zone, only Avro's instants have digits. Confluent's sink stores them in
+    // UTC.
     if (records.digits && type.contains("with time") && column.family == type_family::timestamp)
         return false;
     // Debezium's sink converts these in its local time zone, and cuts off an interval's fraction.

@@ -163,9 +163,9 @@ row_mapping::row_mapping(record_shape shape, const target_table& table, const si
     for (std::size_t index = 0; index < std::size(record_columns); ++index) {
         const auto name = index < positions.size() ? positions[index] : record_columns[index].first;
         const auto column = member_for(name, {}).column;
-        // An edit of primary.key.mode removes the position columns from the outline too.
-        const bool was_dropped =
-            index >= positions.size() && shape_.former_columns.contains(std::string(name));
+        // An edit of the key removes _key and the position columns from the outline too.
+        const bool may_be_key = index < positions.size() || (name == "_key" && !types.is_exact);
+        const bool was_dropped = !may_be_key && shape_.former_columns.contains(std::string(name));
         const bool is_of_source = was_dropped || std::ranges::count(types.omitted, name) > 0;
         const bool is_filled = options.fills_record_columns && !is_of_source;
         if (column != SIZE_MAX && (is_filled || std::ranges::count(key_, column) > 0))

@@ -40,7 +40,7 @@ void check_notations(table_set& tables, table_feed& feed, const table_outline& o
             continue;
         }
         const auto remedy = column.cast_type == each.type
-                                ? "make sure that the topic still has all rows, "
+                                ? "if the topic still has all rows, empty the table, "
                                 : "change its type to " + each.type + ", ";
         notes.note_difference(*feed.noted, text + ", so changes may miss them; " + remedy);
     }

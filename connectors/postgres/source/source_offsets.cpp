@@ -21,10 +21,17 @@ lsn resume_lsn(const offset_json& offset) {
     return std::max(given_lsn(offset["lsn"]), given_lsn(offset["lsn_commit"]));
 }
 
+// The stream brings that transaction again, also if keepalives move the position first.
+bool is_within_transaction(const offset_json& offset) {
+    const auto kind = offset["messageType"].string();
+    return kind == "INSERT" || kind == "UPDATE" || kind == "DELETE" || kind == "TRUNCATE";
+}
+
 std::string shown_offset(const position& at) {
     // On the way back, Debezium needs its own offset to skip the changes that it has written.
     const auto taken_over = offset_json::parse(at.delivered.offset);
-    if (taken_over && resume_lsn(*taken_over) == at.at) return at.delivered.offset;
+    if (taken_over && (resume_lsn(*taken_over) == at.at || is_within_transaction(*taken_over)))
+        return at.delivered.offset;
     auto out = offset_json::object({{"lsn", at.at.bytes}});
     if (at.transaction != 0) out.set("txId", at.transaction);
     if (at.committed_us != 0) out.set("ts_usec", at.committed_us);
