@@ -3,7 +3,12 @@ Method: short scenarios between two private servers (sync_pair.py)."""
 import os
 import re
 import signal
+import subprocess
+import tempfile
+from unittest import mock
 
+from postgres_server import Postgres
+from sync_follow import wait_for_problem
 from sync_pair import DEBEZIUM, EVOLVING, full_scenario, main, scenario
 from sync_values import COMMON, EXACT, MOOD, OWN_TYPES, TYPED, Samples
 
@@ -288,6 +293,21 @@ def column_added_during_a_survey_is_not_dropped(sync):
     sync.source("alter table items add n int; insert into items values (1, 1); commit")
     sync.apply("items", "insert into items values (2, 2)")
     assert "DROP COLUMN" not in sync.weir.log()
+
+
+@full_scenario
+def money_without_two_decimals_is_a_problem_without_exact(sync):
+    with tempfile.TemporaryDirectory() as locales:
+        os.chmod(locales, 0o755)
+        subprocess.run(["localedef", "-i", "ja_JP", "-f", "UTF-8", locales + "/yen"], check=True)
+        with mock.patch.dict(os.environ, LOCPATH=locales), Postgres(lc_monetary="'yen'") as server:
+            server.sql("create table t(id int primary key, m money)")
+            server.sql("insert into t values (1, 1234)")
+            sync.start(source={"dsn": server.dsn()})
+            sync.expect("select m::numeric * 100 from t", 1234)
+            assert "problems" not in sync.weir.page("/health")
+            sync.reload(sync.components(source={"dsn": server.dsn(), "format": "debezium"}))
+            wait_for_problem(sync, "column m of public.t is money with 0 decimals")
 
 
 if __name__ == "__main__":

@@ -274,7 +274,7 @@ constexpr option rows[] = {
      .initial = "adaptive",
      .valid = "adaptive|adaptive_time_microseconds|connect|isostring|microseconds|nanoseconds|"
               "structured",
-     .text = "Representation of date, time and timestamp values."},
+     .text = "Representation of date, time and timestamp values. structured is refused."},
     {.name = "interval.handling.mode",
      .initial = "numeric",
      .valid = "numeric|string",
@@ -291,7 +291,8 @@ constexpr option rows[] = {
      .type = integer,
      .initial = "2",
      .valid = "0..10",
-     .text = "Number of fractional digits in money values; must match lc_monetary."},
+     .text =
+         "Number of fractional digits in money values. With fewer than 2, a Decimal is rounded."},
     {.name = "include.unknown.datatypes",
      .type = boolean,
      .initial = "true",

@@ -236,7 +236,7 @@ class codec_maker {
             const bool real = options_.decimal == decimal_mode::as_double;
             auto out = plain(real ? form::money_real : form::money_text,
                              real ? WEIR_FLOAT64 : WEIR_STRING);
-            out.scale = scale;
+            out.scale = std::max(scale, 2);  // Debezium rounds only a Decimal
             return out;
         }
         return {.is = form::money,

@@ -33,6 +33,18 @@ std::optional<decimal_digits> parts_of(std::string_view text) {
     return out;
 }
 
+// Afterwards `number` views `storage`, and has `digits` after the point.
+void round_half_up(decimal_digits& number, std::size_t digits, std::string& storage) {
+    storage = "0" + std::string(number.whole) + std::string(number.fraction.substr(0, digits));
+    bool carries = number.fraction[digits] >= '5';
+    for (auto each = storage.rbegin(); carries; ++each) {
+        carries = *each == '9';
+        *each = carries ? '0' : static_cast<char>(*each + 1);
+    }
+    number.whole = std::string_view(storage).substr(0, storage.size() - digits);
+    number.fraction = std::string_view(storage).substr(storage.size() - digits);
+}
+
 }  // namespace
 
 std::optional<decimal> parse_decimal(std::string_view text, int scale, arena& memory) {
@@ -82,7 +94,8 @@ std::optional<decimal> parse_money(std::string_view text, int scale, arena& memo
     decimal_digits parts{plain[0] == '-', {plain + 1, whole - 1}, {plain + whole, size - whole}};
     if (size == 1) return std::nullopt;
     const auto digits = static_cast<std::size_t>(std::max(scale, 0));
-    if (parts.fraction.size() > digits) return std::nullopt;
+    std::string rounded;
+    if (parts.fraction.size() > digits) round_half_up(parts, digits, rounded);
     parts.zeros = digits - parts.fraction.size();
     return decimal{unscaled_bytes(parts, memory), scale};
 }

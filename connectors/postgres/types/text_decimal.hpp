@@ -26,7 +26,7 @@ struct decimal {
 std::optional<decimal> parse_decimal(std::string_view text, int scale, arena& memory);
 // With as many digits behind the point as are needed.
 std::optional<decimal> parse_decimal(std::string_view text, arena& memory);
-// "$1,234.56", "-1.234,56 EUR", "($1.00)": what lc_monetary makes of it, with `scale` digits.
+// "$1,234.56", "-1.234,56 EUR", "($1.00)": what lc_monetary makes of it, rounded to `scale` digits.
 std::optional<decimal> parse_money(std::string_view text, int scale, arena& memory);
 
 }  // namespace weir::connectors::postgres

@@ -8,6 +8,7 @@
 #include "connectors/postgres/source/events/record_key.hpp"
 #include "connectors/postgres/source/events/table_notices.hpp"
 #include "connectors/postgres/source/publication/publication_plan.hpp"
+#include "connectors/postgres/types/oids.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -29,6 +30,7 @@ class capture_judgement {
         topic_owners topics;
         for (const auto* each : captured) {
             judge_table(*each);
+            judge_money(*each);
             if (const auto shared = topics.add(each->of, settings_.events))
                 out_.warn("topic", *shared);
             const auto names = check_avro_names(each->of, settings_.events);
@@ -72,6 +74,22 @@ class capture_judgement {
                           "transaction, one is missing from the topic until the table is "
                           "back-filled (snapshot.repair). To avoid this, make the key NOT "
                           "DEFERRABLE or set message.key.columns");
+        }
+    }
+
+    // Postgres stores money as an integer, and the locale places the decimal point.
+    void judge_money(const table_facts& table) {
+        if (now_.server.money_digits == 2 || settings_.events.format == event_format::exact) return;
+        for (const auto& each : table.of.columns) {
+            if (each.type != oids::money || !settings_.events.columns.captures(table.of, each))
+                continue;
+            out_.warn(
+                "tables",
+                "column " + each.name + " of " + table.name() + " is money with " +
+                    std::to_string(now_.server.money_digits) +
+                    " decimals by lc_monetary, but its events have the decimal point as for 2; "
+                    "change it to numeric, exclude it, or set format = \"exact\"",
+                run_effect::problem);
         }
     }
 

@@ -73,6 +73,10 @@ TEST_F(types, reads_money_in_each_mode) {
     EXPECT_EQ(read(money, "$1,234.50"), "1234.5");
     options_.money_fraction_digits = 0;
     EXPECT_EQ(read(money, "1,234"), "1234.0");
+    EXPECT_EQ(read(money, "-$12.34"), "-12.34");
+    options_.decimal = decimal_mode::precise;
+    EXPECT_EQ(read(money, "-$12.34"), R"("9A==")");
+    EXPECT_EQ(read(money, "$99.50"), R"("ZA==")");
 }
 
 TEST_F(types, reads_times_in_each_mode) {
