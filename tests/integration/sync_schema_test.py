@@ -301,13 +301,14 @@ def money_without_two_decimals_is_a_problem_without_exact(sync):
         os.chmod(locales, 0o755)
         subprocess.run(["localedef", "-i", "ja_JP", "-f", "UTF-8", locales + "/yen"], check=True)
         with mock.patch.dict(os.environ, LOCPATH=locales), Postgres(lc_monetary="'yen'") as server:
-            server.sql("create table t(id int primary key, m money)")
+            server.sql("create domain price as money; create table t(id int primary key, m price)")
             server.sql("insert into t values (1, 1234)")
             sync.start(source={"dsn": server.dsn()})
             sync.expect("select m::numeric * 100 from t", 1234)
             assert "problems" not in sync.weir.page("/health")
+            assert "lc_monetary yen" in sync.verb("cutover", 0)
             sync.reload(sync.components(source={"dsn": server.dsn(), "format": "debezium"}))
-            wait_for_problem(sync, "column m of public.t is money with 0 decimals")
+            wait_for_problem(sync, "column m of public.t has money with 0 decimals")
 
 
 if __name__ == "__main__":

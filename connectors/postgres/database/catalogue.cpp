@@ -81,10 +81,7 @@ database_result<server_facts> read_server_facts(sql_session& on) {
         "(SELECT setting::int8 FROM pg_settings WHERE name = 'max_slot_wal_keep_size') "
         "AS keep_mebibytes, current_setting('block_size') AS block_size, "
         "current_setting('synchronous_standby_names') AS standbys, pg_backend_pid() AS pid, "
-        "current_setting('server_encoding') AS encoding, (SELECT digits FROM (SELECT "
-        "scale(1::money::numeric) AS digits, set_config('lc_monetary', 'C', true) FROM (SELECT "
-        "set_config(name, reset_val, true) FROM pg_settings WHERE name = 'lc_monetary' OFFSET 0) "
-        "own OFFSET 0) restored) AS money_digits");
+        "current_setting('server_encoding') AS encoding");
     if (!got) return std::unexpected(got.error());
     const auto& row = *got;
     server_facts out;
@@ -96,7 +93,6 @@ database_result<server_facts> read_server_facts(sql_session& on) {
     out.database_id = row.number<oid>("database_id");
     out.wal_level = row.text("wal_level");
     out.lacks_encoding = row.text("encoding") == "SQL_ASCII";
-    out.money_digits = row.number<std::int32_t>("money_digits", 2);
     out.slots_max = row.number<std::int32_t>("slots_max");
     out.slots_used = row.number<std::int32_t>("slots_used");
     out.senders_max = row.number<std::int32_t>("senders_max");

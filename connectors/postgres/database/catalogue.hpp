@@ -36,9 +36,8 @@ struct server_facts {
     std::string database;
     oid database_id = 0;
     std::string wal_level;
-    bool lacks_encoding = false;    // SQL_ASCII: text may contain any bytes
-    std::int32_t money_digits = 2;  // by the database's lc_monetary; Weir's sessions use C
-    std::int32_t slots_max = 0;     // max_replication_slots
+    bool lacks_encoding = false;  // SQL_ASCII: text may contain any bytes
+    std::int32_t slots_max = 0;   // max_replication_slots
     std::int32_t slots_used = 0;
     std::int32_t senders_max = 0;  // max_wal_senders
     std::int32_t senders_used = 0;

@@ -426,6 +426,7 @@ class opener {
         out_.at.at = place;
         out_.at.transaction = 0;
         out_.at.committed_us = 0;
+        out_.at.delivered = {};
         if (!has_snapshot) return;
         out_.at.snapshot = snapshot_state::running;
         out_.at.snapshot_at = {};

@@ -124,7 +124,8 @@ void add_alterations(const column& field, const event_options& events, const typ
         is_decimal && values.decimal == decimal_mode::as_double,
         is_time && has_microseconds && values.time == time_mode::connect,
         field.type == oids::interval && values.interval == interval_mode::numeric,
-        field.type == oids::money && values.money_fraction_digits < 2,
+        field.type == oids::money && values.money_fraction_digits < 2 &&
+            values.decimal == decimal_mode::precise,
         fills_nulls && field.initial && !field.not_null,
         binary == binary_mode::base64,
         binary == binary_mode::base64_url_safe,

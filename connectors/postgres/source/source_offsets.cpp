@@ -21,7 +21,7 @@ lsn resume_lsn(const offset_json& offset) {
     return std::max(given_lsn(offset["lsn"]), given_lsn(offset["lsn_commit"]));
 }
 
-// The stream brings that transaction again, also if keepalives move the position first.
+// The stream repeats the transaction of a row's offset, also if keepalives move the position first.
 bool is_within_transaction(const offset_json& offset) {
     const auto kind = offset["messageType"].string();
     return kind == "INSERT" || kind == "UPDATE" || kind == "DELETE" || kind == "TRUNCATE";

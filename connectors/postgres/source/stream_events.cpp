@@ -252,6 +252,7 @@ void stream_events::end(const stream_item& item) {
     ++counts.transactions;
     counts.last_commit_us = item.in->committed_us;
     if (item.in->id == reached_.delivered.transaction) reached_.delivered = {};
+    reached_.delivered.offset.clear();
     reached_.at = item.end;
     reached_.transaction = last_transaction_ = item.in->id;
     reached_.committed_us = item.in->committed_us;

@@ -98,6 +98,9 @@ WHERE nspname !~ '^pg_' AND nspname <> 'information_schema'
   AND NOT EXISTS (SELECT FROM pg_depend WHERE objid = o.oid AND deptype IN ('e', 'i'))
 UNION ALL SELECT 'large objects', '(' || count(*) || ')', NULL FROM pg_largeobject_metadata
   HAVING count(*) > 0
+UNION ALL SELECT 'lc_monetary', reset_val, NULL FROM pg_settings WHERE name = 'lc_monetary'
+  AND EXISTS (SELECT FROM pg_attribute JOIN pg_type t ON t.oid = atttypid
+    WHERE 'money'::regtype IN (t.oid, typbasetype, typelem))
 UNION ALL SELECT 'extension', extname::text, NULL FROM pg_extension
 UNION ALL SELECT 'default collation', concat_ws(' with the locale ', datcollate,
   coalesce(to_jsonb(d) ->> 'datlocale', to_jsonb(d) ->> 'daticulocale'))

@@ -8,7 +8,6 @@
 #include "connectors/postgres/source/events/record_key.hpp"
 #include "connectors/postgres/source/events/table_notices.hpp"
 #include "connectors/postgres/source/publication/publication_plan.hpp"
-#include "connectors/postgres/types/oids.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -77,19 +76,23 @@ class capture_judgement {
         }
     }
 
-    // Postgres stores money as an integer, and the locale places the decimal point.
+    // An exact copy stores the same integer, so it is right if it has the same locale.
     void judge_money(const table_facts& table) {
-        if (now_.server.money_digits == 2 || settings_.events.format == event_format::exact) return;
+        if (now_.money.decimals == 2) return;
+        const auto& rules = settings_.events.columns;
+        const bool is_exact = settings_.events.format == event_format::exact;
         for (const auto& each : table.of.columns) {
-            if (each.type != oids::money || !settings_.events.columns.captures(table.of, each))
+            if (!now_.money.types.contains(each.type) || !rules.captures(table.of, each) ||
+                rules.change_of(table.of, each) != nullptr)
                 continue;
             out_.warn(
                 "tables",
-                "column " + each.name + " of " + table.name() + " is money with " +
-                    std::to_string(now_.server.money_digits) +
-                    " decimals by lc_monetary, but its events have the decimal point as for 2; "
-                    "change it to numeric, exclude it, or set format = \"exact\"",
-                run_effect::problem);
+                "column " + each.name + " of " + table.name() + " has money with " +
+                    std::to_string(now_.money.decimals) +
+                    " decimals by lc_monetary, but its events have 2, so their amounts are wrong; "
+                    "change it to numeric or exclude it. Only an exact copy with the same "
+                    "lc_monetary is right",
+                is_exact ? run_effect::warning : run_effect::problem);
         }
     }
 

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "connectors/postgres/database/catalogue.hpp"
+#include "connectors/postgres/database/money_locale.hpp"
 #include "connectors/postgres/source/options.hpp"
 
 namespace weir::connectors::postgres {
@@ -24,6 +25,7 @@ struct server_survey {
     published_list listed;                  // all tables of the database
     std::vector<table_facts> tables;        // that are captured
     std::vector<table_facts> signal_table;  // empty if there is none
+    money_locale money;
 };
 
 // What a running source does about a finding.

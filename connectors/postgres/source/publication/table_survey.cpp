@@ -254,6 +254,7 @@ database_result<server_survey> read_survey(const source_settings& settings, sql_
         if (!table) return std::unexpected(table.error());
         if (*table) out.signal_table.push_back(std::move(**table));
     }
+    out.money = read_money_locale(on, out.tables);
     mark_published(out.listed, out.signal_table);
     mark_published(out.listed, out.tables);
     settle_tables(settings, out.publication, columns, out.tables);
