@@ -31,6 +31,19 @@ bool is_code(const weir_value& item, unsigned char letter) {
 
 }  // namespace
 
+std::string placeholder_uuid(std::string_view text) {
+    if (text == debezium_placeholder) return std::string(debezium_uuid);
+    auto bytes = base::md5(text);
+    bytes[6] = static_cast<char>((bytes[6] & 0x0f) | 0x30);
+    bytes[8] = static_cast<char>((bytes[8] & 0x3f) | 0x80);
+    return base::uuid_text(bytes);
+}
+
+std::string decoded_placeholder(std::string_view option) {
+    const auto bytes = option.starts_with("hex:") ? base::from_hex(option.substr(4)) : std::nullopt;
+    return bytes.value_or(std::string(option));
+}
+
 toast_placeholder::toast_placeholder(std::string_view text) {
     if (text.empty()) text = debezium_placeholder;
     forms_ = {std::string(text), base::to_base64(text),
@@ -44,15 +57,9 @@ bool toast_placeholder::is_character_codes(const weir_value& array) const {
     return std::ranges::equal(items(array), text(), is_code);
 }
 
-// An array of UUIDs holds the UUID of version 3 that Java derives from the placeholder.
 bool toast_placeholder::is_uuid(const weir_value& item) const {
     const auto given = item.kind == WEIR_STRING ? data::text(item) : "";
-    if (given.size() != 36 || given[14] != '3') return false;
-    if (text() == debezium_placeholder) return given == debezium_uuid;
-    auto bytes = base::md5(text());
-    bytes[6] = static_cast<char>((bytes[6] & 0x0f) | 0x30);
-    bytes[8] = static_cast<char>((bytes[8] & 0x3f) | 0x80);
-    return given == base::uuid_text(bytes);
+    return given.size() == 36 && given[14] == '3' && given == placeholder_uuid(text());
 }
 
 bool toast_placeholder::matches(const weir_value& value) const {

@@ -9,6 +9,11 @@
 
 namespace weir::connect::data {
 
+// What an array of UUIDs has instead: the UUID of version 3 that Java derives from the text.
+std::string placeholder_uuid(std::string_view text);
+// Debezium reads a configured placeholder such as "hex:00ff" as those bytes.
+std::string decoded_placeholder(std::string_view option);
+
 class toast_placeholder {
   public:
     // Empty: Debezium's.

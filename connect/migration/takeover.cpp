@@ -73,6 +73,7 @@ void keep_records(section& source) {
     if (!source.value("format").empty()) return;
     source.set("columns.fill_deletes", "true");
     source.set("snapshot.generated_columns", "true");
+    source.set("debezium.values", "true");
     const bool hides_columns = std::ranges::any_of(source.given, [](const auto& each) {
         return configs::matches_any("column.mask.*|column.truncate.*|column.*list", each.first);
     });

@@ -63,7 +63,7 @@ def usual_configurations():
         "publication.autocreate.mode": "all_tables", "include.unknown.datatypes": False,
         "value.converter": names.JSON, "value.converter.replace.null.with.default": True,
         "key.converter.replace.null.with.default": True,
-        "snapshot.generated_columns": "true"}.items()
+        "snapshot.generated_columns": "true", "debezium.values": "true"}.items()
     masked = {**USUAL["library"], "column.mask.with.4.chars": "public.readers.mail"}
     _, with_mask = run_import(saved("masked.json", {"library": masked}))
     assert with_mask["source"]["library"]["columns.plain_keys"] == "true"

@@ -1,8 +1,10 @@
 """Goal: the Postgres sink writes logs, JSON and results of transforms, and isolates bad rows.
 Method: short scenarios with records from a Kafka client (sync_pair.py)."""
 import base64
+import hashlib
 import json
 import re
+import uuid
 
 from node import write_text
 from postgres_capture import source
@@ -358,6 +360,22 @@ def untyped_records_need_a_table_without_record_columns(sync):
     sync.start_sink({"fill_record_columns": False})
     sync.produce({"a": 1})
     wait_for_problem(sync, "CREATE TABLE it, or set fill_record_columns = true")
+
+
+@full_scenario
+def a_placeholder_in_hexadecimal_keeps_the_values(sync):
+    sync.source("""create table t(id int primary key, n int, v text, u uuid[]);
+        alter table t alter v set storage external, alter u set storage external;
+        insert into t select 1, 1, repeat('v', 9000), array_agg(gen_random_uuid())
+        from generate_series(1, 500)""")
+    placeholder = {"unavailable.value.placeholder": "hex:4e4f4e45"}
+    sync.start(placeholder, placeholder | {"format": "debezium", "debezium.values": True})
+    sync.equal("t")
+    sync.apply("t", "update t set n = 2")
+    update = sync.records("shop.public.t", 2)[1]
+    assert json.loads(update.value())["after"] == {
+        "id": 1, "n": 2, "v": "NONE", "u": [str(uuid.UUID(
+            bytes=hashlib.md5(b"NONE").digest(), version=3))]}, update
 
 
 if __name__ == "__main__":

@@ -128,8 +128,11 @@ row_mapping::row_mapping(record_shape shape, const target_table& table, const si
       folds_names_(options.folds_names) {
     const auto types = types_in(shape_.schema);
     if (!types.is_exact) placeholders_.emplace_back(types.placeholder);
-    if (!types.is_exact && !options.placeholder.value_or("").empty())
+    if (!types.is_exact && !options.placeholder.value_or("").empty()) {
         placeholders_.emplace_back(*options.placeholder);
+        const auto decoded = connect::data::decoded_placeholder(*options.placeholder);
+        if (decoded != *options.placeholder) placeholders_.emplace_back(decoded);
+    }
     const auto member_for = [&](std::string_view name, const row_types& in) {
         member out{.name = std::string(name), .from = {.is_exact = types.is_exact}};
         const auto index = table.index_of(options.stored_name(name));

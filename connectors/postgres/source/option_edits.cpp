@@ -82,6 +82,7 @@ std::uint32_t options_checksum(const source_settings& settings, const event_opti
                    values.money_fraction_digits, values.unknown_types, events.format, events.form,
                    events.field_names, events.schema_names, has_distinct_keys,
                    rules_checksum(events.columns));
+    if (values.as_debezium) out.add("debezium.values");
     out.add(settings.key_converter);
     out.add(settings.key_steps);
     out.add_number(settings.has_numeric_keys);

@@ -298,6 +298,11 @@ constexpr option rows[] = {
      .initial = "true",
      .text = "Whether columns of unmapped types are included as text. If false (Debezium's "
              "default), they are omitted."},
+    {.name = "debezium.values",
+     .type = boolean,
+     .initial = "false",
+     .text = "Whether unmapped types are bytes, an unchanged uuid[] has a UUID as its placeholder, "
+             "and a placeholder that begins with hex: is decoded, as in Debezium."},
     {.name = "unavailable.value.placeholder",
      .initial = "__debezium_unavailable_value",
      .text = "Placeholder for unchanged TOAST values, which Postgres does not send."},

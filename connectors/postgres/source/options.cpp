@@ -5,6 +5,7 @@
 
 #include "base/text/ascii.hpp"
 #include "base/text/numbers.hpp"
+#include "connect/data/toast_placeholder.hpp"
 #include "connect/sdk/avro_output.hpp"
 #include "connectors/postgres/database/dsn.hpp"
 #include "connectors/postgres/source/option_table.hpp"
@@ -415,6 +416,13 @@ class settings_reader {
         to.money_fraction_digits = static_cast<int>(from_.integer("money.fraction.digits"));
         to.unknown_types = from_.boolean("include.unknown.datatypes");
         to.placeholder = from_.text("unavailable.value.placeholder");
+        to.as_debezium = from_.has("debezium.values") && from_.boolean("debezium.values");
+        if (!to.as_debezium || !to.placeholder.starts_with("hex:")) return;
+        to.placeholder = connect::data::decoded_placeholder(to.placeholder);
+        if (std::ranges::any_of(to.placeholder,
+                                [](unsigned char each) { return each == 0 || each > 127; }))
+            wrong("unavailable.value.placeholder",
+                  "after hex:, only the bytes 01 to 7f are supported");
     }
 
     void avro() {
@@ -439,6 +447,7 @@ class settings_reader {
             {"interval.handling.mode", to.values.interval != usual.interval},
             {"hstore.handling.mode", to.values.hstore != usual.hstore},
             {"binary.handling.mode", to.values.binary != usual.binary},
+            {"debezium.values", to.values.as_debezium},
             {"include.unknown.datatypes", !to.values.unknown_types}};
         for (const auto& [option, is_changed] : changed) {
             if (is_changed) wrong(option, "has no effect with format = \"exact\"; remove it");

@@ -57,7 +57,16 @@ class codec_maker {
 
     std::optional<codec> unknown() const {
         if (!options_.unknown_types) return std::nullopt;
-        return plain(form::text, WEIR_STRING);
+        if (!options_.as_debezium) return plain(form::text, WEIR_STRING);
+        auto out = binary();
+        out.encodes_text = true;
+        return out;
+    }
+
+    codec uuid() const {
+        auto out = named(form::text, WEIR_STRING, "io.debezium.data.Uuid");
+        out.has_uuid_placeholder = options_.as_debezium;
+        return out;
     }
 
     std::optional<codec> built_in(const column_type& of) const {
@@ -88,7 +97,7 @@ class codec_maker {
             case oids::jsonb:
                 return named(form::text, WEIR_STRING, "io.debezium.data.Json");
             case oids::uuid:
-                return named(form::text, WEIR_STRING, "io.debezium.data.Uuid");
+                return uuid();
             case oids::xml:
                 return named(form::text, WEIR_STRING, "io.debezium.data.Xml");
             case oids::tsvector:
@@ -367,7 +376,7 @@ class codec_maker {
 
     std::optional<codec> array(const column_type& of, oid element) const {
         auto made = make({.type = element, .modifier = of.modifier, .collation = of.collation});
-        if (!made || made->is == form::array) return unknown();
+        if (!made || made->is == form::array || made->encodes_text) return unknown();
         codec out{.is = form::array,
                   .dimensions = of.dimensions,
                   .delimiter = element == oids::box ? ';' : ',',

@@ -82,6 +82,8 @@ struct codec {
     const weir_schema* schema = nullptr;  // optional, without a default
     std::unique_ptr<codec> element;       // array
     std::vector<std::string> labels = {};
+    bool encodes_text = false;  // binary forms: the bytes are the text of an unmapped type
+    bool has_uuid_placeholder = false;
 };
 
 struct column_type {

@@ -219,7 +219,7 @@ class decoding {
     }
 
     failure binary(std::string_view text) {
-        const auto bytes = parse_bytea(text, memory_);
+        const auto bytes = with_.encodes_text ? memory_.copy(text) : parse_bytea(text, memory_);
         if (!bytes) return not_read;
         out_ = binary_value(with_, *bytes, memory_);
         return nullptr;

@@ -1,6 +1,7 @@
 // Placeholders for unchanged TOAST values, which the server does not send.
 #include <array>
 
+#include "connect/data/toast_placeholder.hpp"
 #include "connectors/postgres/types/codec.hpp"
 #include "connectors/postgres/types/text_nested.hpp"
 
@@ -25,7 +26,10 @@ failure placeholder_array(const codec& with, std::string_view placeholder, arena
                            ? sdk::real_value(kind, code, with.element->schema)
                            : sdk::integer_value(kind, code, with.element->schema);
     }
-    if (!codes) {
+    if (with.element->has_uuid_placeholder) {
+        items[0] = sdk::string_value(memory.copy(connect::data::placeholder_uuid(placeholder)),
+                                     with.element->schema);
+    } else if (!codes) {
         const auto failed = decode_placeholder(*with.element, placeholder, memory, items[0]);
         if (failed != nullptr) return failed;
     }

@@ -29,6 +29,7 @@ struct value_options {
     hstore_mode hstore = hstore_mode::json;
     int money_fraction_digits = 2;
     bool unknown_types = true;  // as text; false leaves the columns out, as Debezium does
+    bool as_debezium = false;   // the option debezium.values
     std::string placeholder = "__debezium_unavailable_value";
 };
 

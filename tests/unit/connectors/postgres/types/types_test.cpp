@@ -79,6 +79,15 @@ TEST_F(types, reads_money_in_each_mode) {
     EXPECT_EQ(read(money, "$99.50"), R"("ZA==")");
 }
 
+TEST_F(types, gives_debeziums_values_on_request) {
+    constexpr oid pg_lsn = 3220;
+    EXPECT_EQ(read(pg_lsn, "0/1"), R"("0/1")");
+    options_.as_debezium = true;
+    EXPECT_EQ(read(pg_lsn, "0/1"), R"("MC8x")");
+    options_.binary = binary_mode::hex;
+    EXPECT_EQ(read(pg_lsn, "0/1"), R"("302f31")");
+}
+
 TEST_F(types, reads_times_in_each_mode) {
     const std::string_view at = "2024-02-29 13:51:30.123456";
     EXPECT_EQ(read(timestamp, at), "1709214690123456");
