@@ -19,7 +19,11 @@ constexpr std::string_view debezium_uuid = "b68a35a7-17ad-35b3-af2a-ae46edb4545a
 
 // A decimal is the base64 of its unscaled digits, alone or as the member `value` beside its scale.
 bool is_code(const weir_value& item, unsigned char letter) {
-    if (item.kind == WEIR_JSON) return base::parse_number<double>(text(item)) == letter;
+    if (item.kind == WEIR_JSON) {
+        // Java's bytes are signed.
+        const auto number = base::parse_number<double>(text(item));
+        return number == letter || number == letter - 256;
+    }
     const auto* decimal = item.kind == WEIR_MAP ? find_field(item, "value") : &item;
     if (decimal == nullptr || decimal->kind != WEIR_STRING) return false;
     const auto bytes = base::from_base64(text(*decimal));

@@ -378,5 +378,17 @@ def a_placeholder_in_hexadecimal_keeps_the_values(sync):
             bytes=hashlib.md5(b"NONE").digest(), version=3))]}, update
 
 
+@full_scenario
+def unmapped_types_are_bytes_with_debeziums_values(sync):
+    sync.source("""create domain d as int;
+        create table t(id int primary key, a pg_lsn[], b d[], cut tsquery, raw bytea);
+        insert into t values (1, '{0/1}', '{1}', 'secret', 'secret')""")
+    sync.start({"from": ["none"]}, {"format": "debezium", "debezium.values": True,
+                                    "column.truncate.to.2.chars": "public.t.cut,public.t.raw"})
+    row = json.loads(sync.records("shop.public.t", 1)[0].value())["after"]
+    assert row == {"id": 1, "a": ["MC8x"], "b": ["MQ=="], "raw": base64.b64encode(b"se").decode(),
+                   "cut": base64.b64encode(b"'s").decode()}, row
+
+
 if __name__ == "__main__":
     main()

@@ -8,7 +8,11 @@ namespace {
 constexpr auto types_query = R"(
 WITH RECURSIVE nested AS (SELECT 'money'::regtype::oid AS id FROM pg_settings
     WHERE name = 'lc_monetary' AND reset_val !~ '^(C|POSIX|en_US)(\.|$)'
-  UNION SELECT t.oid FROM pg_type t JOIN nested ON id IN (typbasetype, typelem))
+  UNION SELECT whole FROM nested JOIN (SELECT oid, CASE typtype WHEN 'd' THEN typbasetype
+      ELSE typelem END FROM pg_type
+    UNION ALL SELECT rngtypid, rngsubtype FROM pg_range
+    UNION ALL SELECT reltype, atttypid FROM pg_class c JOIN pg_attribute ON attrelid = c.oid
+      WHERE relkind = 'c') parts(whole, part) ON part = id)
 SELECT id FROM nested)";
 
 // The setting ends with the statement's transaction.
@@ -17,6 +21,11 @@ SELECT scale(1::money::numeric) AS decimals FROM (SELECT set_config(name, reset_
   FROM pg_settings WHERE name = 'lc_monetary' OFFSET 0) own)";
 
 }  // namespace
+
+int read_money_decimals(sql_session& on) {
+    const auto row = on.query_row(decimals_query);
+    return row ? row->number<int>("decimals", 2) : 2;
+}
 
 money_locale read_money_locale(sql_session& on, const std::vector<table_facts>& tables) {
     money_locale out;
@@ -29,8 +38,7 @@ money_locale read_money_locale(sql_session& on, const std::vector<table_facts>& 
             table.of.columns, [&](const column& each) { return out.types.contains(each.type); });
     };
     if (std::ranges::none_of(tables, has_money)) return out;
-    if (const auto row = on.query_row(decimals_query))
-        out.decimals = row->number<int>("decimals", 2);
+    out.decimals = read_money_decimals(on);
     return out;
 }
 

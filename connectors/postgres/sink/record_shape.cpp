@@ -1,6 +1,7 @@
 // The parts of row_mapping.hpp that run once for each shape.
 #include <algorithm>
 
+#include "base/text/utf8.hpp"
 #include "connectors/postgres/sink/row_mapping.hpp"
 
 namespace weir::connectors::postgres {
@@ -132,6 +133,8 @@ row_mapping::row_mapping(record_shape shape, const target_table& table, const si
         placeholders_.emplace_back(*options.placeholder);
         const auto decoded = connect::data::decoded_placeholder(*options.placeholder);
         if (decoded != *options.placeholder) placeholders_.emplace_back(decoded);
+        // Debezium decodes the bytes as UTF-8 for a text column.
+        if (!base::is_utf8(decoded)) placeholders_.emplace_back(base::to_valid_utf8(decoded));
     }
     const auto member_for = [&](std::string_view name, const row_types& in) {
         member out{.name = std::string(name), .from = {.is_exact = types.is_exact}};

@@ -33,8 +33,8 @@ void check_notations(table_set& tables, table_feed& feed, const table_outline& o
         const auto index = table.index_of(each.name);
         if (!index || !has_several_notations(each, table.columns[*index])) continue;
         const auto& column = table.columns[*index];
-        const auto text = "the earlier rows of table " + table.name.text() + " may have " +
-                          difference_in(column) + " in column " + each.name;
+        auto text = "the earlier rows of table " + table.name.text() + " may have " +
+                    difference_in(column) + " in column " + each.name;
         if (!finds_rows || std::ranges::count(outline.key, each.name) == 0) {
             tables.warn_once(text);
             continue;
@@ -42,7 +42,8 @@ void check_notations(table_set& tables, table_feed& feed, const table_outline& o
         const auto remedy = column.cast_type == each.type
                                 ? "if the topic still has all rows, empty the table, "
                                 : "change its type to " + each.type + ", ";
-        notes.note_difference(*feed.noted, text + ", so changes may miss them; " + remedy);
+        notes.note_difference(*feed.noted,
+                              text.append(", so changes may miss them; ").append(remedy));
     }
 }
 

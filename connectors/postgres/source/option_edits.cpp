@@ -120,7 +120,10 @@ void add_alterations(const column& field, const event_options& events, const typ
     const bool is_decimal = field.type == oids::numeric || field.type == numeric_array;
     const bool is_time = field.type == oids::timestamp || field.type == oids::time;
     const bool has_microseconds = field.modifier < 0 || field.modifier > 3;
-    const auto binary = field.type == oids::bytea ? values.binary : binary_mode::bytes;
+    const auto codec =
+        make_codec({.type = field.type, .modifier = field.modifier}, types, values, book);
+    const bool is_binary = field.type == oids::bytea || (codec && codec->encodes_text);
+    const auto binary = is_binary ? values.binary : binary_mode::bytes;
     const bool alters[] = {
         is_decimal && values.decimal == decimal_mode::as_double,
         is_time && has_microseconds && values.time == time_mode::connect,
@@ -131,8 +134,7 @@ void add_alterations(const column& field, const event_options& events, const typ
         binary == binary_mode::base64,
         binary == binary_mode::base64_url_safe,
         binary == binary_mode::hex,
-        !values.unknown_types &&
-            !make_codec({.type = field.type, .modifier = field.modifier}, types, values, book),
+        !values.unknown_types && !codec,
         field_name_of(field.name, events) != field.name};
     static_assert(std::size(alters) == std::size(altering_options));
     for (std::uint32_t index = 0; index < std::size(alters); ++index) {

@@ -301,7 +301,8 @@ constexpr option rows[] = {
     {.name = "debezium.values",
      .type = boolean,
      .initial = "false",
-     .text = "Whether unmapped types are bytes, an unchanged uuid[] has a UUID as its placeholder, "
+     .text = "Whether unmapped types are bytes, bytea can be truncated, an unchanged uuid[] has a "
+             "UUID as its placeholder, "
              "and a placeholder that begins with hex: is decoded, as in Debezium."},
     {.name = "unavailable.value.placeholder",
      .initial = "__debezium_unavailable_value",

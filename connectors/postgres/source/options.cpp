@@ -5,7 +5,6 @@
 
 #include "base/text/ascii.hpp"
 #include "base/text/numbers.hpp"
-#include "connect/data/toast_placeholder.hpp"
 #include "connect/sdk/avro_output.hpp"
 #include "connectors/postgres/database/dsn.hpp"
 #include "connectors/postgres/source/option_table.hpp"
@@ -418,11 +417,12 @@ class settings_reader {
         to.placeholder = from_.text("unavailable.value.placeholder");
         to.as_debezium = from_.has("debezium.values") && from_.boolean("debezium.values");
         if (!to.as_debezium || !to.placeholder.starts_with("hex:")) return;
-        to.placeholder = connect::data::decoded_placeholder(to.placeholder);
-        if (std::ranges::any_of(to.placeholder,
-                                [](unsigned char each) { return each == 0 || each > 127; }))
+        to.placeholder = base::from_hex(to.placeholder.substr(4)).value_or("");
+        const auto is_ascii = [](unsigned char each) { return each > 0 && each < 128; };
+        if (to.placeholder.empty() || !std::ranges::all_of(to.placeholder, is_ascii))
             wrong("unavailable.value.placeholder",
-                  "after hex:, only the bytes 01 to 7f are supported");
+                  "hex: must be followed by bytes from 01 to 7f; choose another placeholder, and "
+                  "tell the topics' readers");
     }
 
     void avro() {

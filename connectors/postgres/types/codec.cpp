@@ -63,6 +63,12 @@ class codec_maker {
         return out;
     }
 
+    codec bytea() const {
+        auto out = binary();
+        out.may_cut_bytes = options_.as_debezium;
+        return out;
+    }
+
     codec uuid() const {
         auto out = named(form::text, WEIR_STRING, "io.debezium.data.Uuid");
         out.has_uuid_placeholder = options_.as_debezium;
@@ -89,7 +95,7 @@ class codec_maker {
             case oids::money:
                 return money();
             case oids::bytea:
-                return binary();
+                return bytea();
             case oids::bit:
             case oids::varbit:
                 return bits(of);
@@ -376,7 +382,10 @@ class codec_maker {
 
     std::optional<codec> array(const column_type& of, oid element) const {
         auto made = make({.type = element, .modifier = of.modifier, .collation = of.collation});
-        if (!made || made->is == form::array || made->encodes_text) return unknown();
+        if (!made || made->is == form::array) return unknown();
+        // Debezium does not resolve a domain within an array.
+        const bool is_domain = find(element) != nullptr && find(element)->kind == 'd';
+        if (is_domain && options_.as_debezium && options_.unknown_types) made = unknown();
         codec out{.is = form::array,
                   .dimensions = of.dimensions,
                   .delimiter = element == oids::box ? ';' : ',',

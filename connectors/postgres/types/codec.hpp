@@ -82,7 +82,8 @@ struct codec {
     const weir_schema* schema = nullptr;  // optional, without a default
     std::unique_ptr<codec> element;       // array
     std::vector<std::string> labels = {};
-    bool encodes_text = false;  // binary forms: the bytes are the text of an unmapped type
+    bool encodes_text = false;   // binary forms: the bytes are the text of an unmapped type
+    bool may_cut_bytes = false;  // a rule truncates this bytea
     bool has_uuid_placeholder = false;
 };
 

@@ -92,7 +92,8 @@ sql_hint hint_of(const codec& with, const column_type& of, std::string_view name
 }  // namespace
 
 schema_change column_hints(const codec& with, const column_type& of, std::string_view name) {
-    const auto hint = hint_of(with, of, name);
+    auto hint = hint_of(with, of, name);
+    if (with.encodes_text) hint.differs = caveat::other_type;
     schema_change out;
     if (hint.is != encoding::untyped)
         out.parameters.emplace_back(connect::data::encoding_hint,

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "base/text/lists.hpp"
+#include "connectors/postgres/database/money_locale.hpp"
 #include "connectors/postgres/database/type_sql.hpp"
 #include "connectors/postgres/verify/common_form.hpp"
 #include "connectors/postgres/verify/target_survey.hpp"
@@ -98,15 +99,17 @@ WHERE nspname !~ '^pg_' AND nspname <> 'information_schema'
   AND NOT EXISTS (SELECT FROM pg_depend WHERE objid = o.oid AND deptype IN ('e', 'i'))
 UNION ALL SELECT 'large objects', '(' || count(*) || ')', NULL FROM pg_largeobject_metadata
   HAVING count(*) > 0
-UNION ALL SELECT 'lc_monetary', reset_val, NULL FROM pg_settings WHERE name = 'lc_monetary'
-  AND EXISTS (SELECT FROM pg_attribute JOIN pg_type t ON t.oid = atttypid
-    WHERE 'money'::regtype IN (t.oid, typbasetype, typelem))
 UNION ALL SELECT 'extension', extname::text, NULL FROM pg_extension
 UNION ALL SELECT 'default collation', concat_ws(' with the locale ', datcollate,
   coalesce(to_jsonb(d) ->> 'datlocale', to_jsonb(d) ->> 'daticulocale'))
   || coalesce(' and the rules ' || (to_jsonb(d) ->> 'daticurules'), ''), NULL FROM pg_database d
   WHERE datname = current_database()
 ORDER BY 1, 2)";
+
+// Postgres records no dependency on a built-in type.
+constexpr auto money_use_query = R"(
+SELECT FROM pg_attribute WHERE atttypid IN ('money'::regtype, 'money[]'::regtype) UNION ALL
+SELECT FROM pg_type WHERE typbasetype IN ('money'::regtype, 'money[]'::regtype) LIMIT 1)";
 
 // The session's own role differs between the sides, and older servers lack MAINTAIN.
 constexpr auto grants_query = R"(
@@ -176,6 +179,18 @@ class schema_comparison {
             report_only(each->source, each->copy, "the target lacks the source's ");
             report_only(each->copy, each->source, "only the target has the ");
         }
+        return {};
+    }
+
+    // The copy has the same integers, and its locale places the decimal point.
+    database_result<void> compare_money() const {
+        const auto used = servers_.source.query(money_use_query);
+        if (!used) return std::unexpected(used.error());
+        if (!used->empty() &&
+            read_money_decimals(servers_.source) != read_money_decimals(servers_.copy))
+            report_general(servers_.host, "missing",
+                           "money has another number of decimals in the target; give it the "
+                           "source's lc_monetary");
         return {};
     }
 
@@ -352,6 +367,7 @@ database_result<void> compare_schemas(const compared_servers& servers,
         }
     }
     if (done) done = comparison.compare_views(copies);
+    if (done) done = comparison.compare_money();
     return done ? comparison.compare_database() : done;
 }
 

@@ -52,6 +52,9 @@ std::string_view row_reader::changed_text(const place& at, std::string_view text
         case column_change::kind::mask:
             return mask(at.change->characters);
         case column_change::kind::truncate:
+            // The text is \x and two digits for each byte.
+            if (at.with.may_cut_bytes)
+                return text.substr(0, 2 + 2 * std::size_t{at.change->characters});
             return can_truncate(at.with) ? first_characters(text, at.change->characters) : text;
         case column_change::kind::hash: {
             const auto hash = hash_text(*at.change, text, options_.has_debezium_defaults);

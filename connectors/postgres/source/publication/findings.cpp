@@ -82,8 +82,9 @@ class capture_judgement {
         const auto& rules = settings_.events.columns;
         const bool is_exact = settings_.events.format == event_format::exact;
         for (const auto& each : table.of.columns) {
-            if (!now_.money.types.contains(each.type) || !rules.captures(table.of, each) ||
-                rules.change_of(table.of, each) != nullptr)
+            if (!now_.money.types.contains(each.type) || !rules.captures(table.of, each)) continue;
+            const auto* change = rules.change_of(table.of, each);
+            if (change != nullptr && change->is != column_change::kind::truncate && !each.in_key)
                 continue;
             out_.warn(
                 "tables",
