@@ -306,7 +306,7 @@ def money_without_two_decimals_is_a_problem_without_exact(sync):
             sync.start(source={"dsn": server.dsn()})
             sync.expect("select m::numeric * 100 from t", 1234)
             assert "problems" not in sync.weir.page("/health")
-            assert "another number of decimals" in sync.verb("cutover", 1)
+            assert "decimals of money of m: the source has 0" in sync.verb("cutover", 1)
             sync.reload(sync.components(source={"dsn": server.dsn(), "format": "debezium"}))
             wait_for_problem(sync, "column m of public.t has money with 0 decimals")
 

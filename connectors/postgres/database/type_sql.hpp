@@ -38,4 +38,13 @@ inline std::string labels_of_type() {
   FROM pg_enum JOIN nested ON enumtypid = id))";
 }
 
+// Whether the pg_type `t` is or contains money.
+inline std::string type_has_money() {
+    return R"(EXISTS (
+  WITH RECURSIVE nested AS (SELECT t.oid AS id UNION
+    SELECT part.id FROM nested JOIN pg_type n ON n.oid = nested.id, )" +
+           std::string(parts_of_type) + R"()
+  SELECT FROM nested WHERE id = 'money'::regtype))";
+}
+
 }  // namespace weir::connectors::postgres

@@ -122,7 +122,9 @@ void add_alterations(const column& field, const event_options& events, const typ
     const bool has_microseconds = field.modifier < 0 || field.modifier > 3;
     const auto codec =
         make_codec({.type = field.type, .modifier = field.modifier}, types, values, book);
-    const bool is_binary = field.type == oids::bytea || (codec && codec->encodes_text);
+    const bool is_binary =
+        field.type == oids::bytea ||
+        (codec && (codec->element ? codec->element->may_cut_bytes : codec->may_cut_bytes));
     const auto binary = is_binary ? values.binary : binary_mode::bytes;
     const bool alters[] = {
         is_decimal && values.decimal == decimal_mode::as_double,

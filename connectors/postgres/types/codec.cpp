@@ -58,7 +58,7 @@ class codec_maker {
     std::optional<codec> unknown() const {
         if (!options_.unknown_types) return std::nullopt;
         if (!options_.as_debezium) return plain(form::text, WEIR_STRING);
-        auto out = binary();
+        auto out = bytea();
         out.encodes_text = true;
         return out;
     }
@@ -385,7 +385,10 @@ class codec_maker {
         if (!made || made->is == form::array) return unknown();
         // Debezium does not resolve a domain within an array.
         const bool is_domain = find(element) != nullptr && find(element)->kind == 'd';
-        if (is_domain && options_.as_debezium && options_.unknown_types) made = unknown();
+        if (is_domain && options_.as_debezium && options_.unknown_types) {
+            made = unknown();
+            made->schema = book_.variant(*made->schema, column_hints(*made, {.type = element}, ""));
+        }
         codec out{.is = form::array,
                   .dimensions = of.dimensions,
                   .delimiter = element == oids::box ? ';' : ',',

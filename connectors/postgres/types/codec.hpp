@@ -83,7 +83,7 @@ struct codec {
     std::unique_ptr<codec> element;       // array
     std::vector<std::string> labels = {};
     bool encodes_text = false;   // binary forms: the bytes are the text of an unmapped type
-    bool may_cut_bytes = false;  // a rule truncates this bytea
+    bool may_cut_bytes = false;  // binary forms: a truncate rule applies
     bool has_uuid_placeholder = false;
 };
 

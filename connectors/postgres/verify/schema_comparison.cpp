@@ -106,11 +106,6 @@ UNION ALL SELECT 'default collation', concat_ws(' with the locale ', datcollate,
   WHERE datname = current_database()
 ORDER BY 1, 2)";
 
-// Postgres records no dependency on a built-in type.
-constexpr auto money_use_query = R"(
-SELECT FROM pg_attribute WHERE atttypid IN ('money'::regtype, 'money[]'::regtype) UNION ALL
-SELECT FROM pg_type WHERE typbasetype IN ('money'::regtype, 'money[]'::regtype) LIMIT 1)";
-
 // The session's own role differs between the sides, and older servers lack MAINTAIN.
 constexpr auto grants_query = R"(
 SELECT 'grant' AS kind, format('%s%s ON %s TO %s', string_agg(DISTINCT privilege_type, '/'),
@@ -142,6 +137,11 @@ std::string normalized(std::string sql) {
     return sql;
 }
 
+std::string described(const named_row& property) {
+    const auto sql = property.string("sql");
+    return sql == "a sequence" ? "a sequence that the column owns (OWNED BY)" : sql;
+}
+
 struct both_sides {
     std::vector<named_row> source;
     std::vector<named_row> copy;
@@ -149,13 +149,19 @@ struct both_sides {
 
 class schema_comparison {
   public:
-    explicit schema_comparison(const compared_servers& servers) : servers_(servers) {}
+    explicit schema_comparison(const compared_servers& servers)
+        : servers_(servers),
+          source_decimals_(std::to_string(read_money_decimals(servers.source))),
+          copy_decimals_(std::to_string(read_money_decimals(servers.copy))) {}
 
     database_result<void> compare_table(const target_name& table, const target_name& copy) const {
         const auto nested = "('enum labels', " + labels_of_type() + "), ('attributes', " +
-                            attributes_of_type() + ")";
+                            attributes_of_type() +
+                            "), ('decimals of money', CASE WHEN $2::text = '2' THEN '2' WHEN " +
+                            type_has_money() + " THEN $2 ELSE '2' END)";
         const auto columns =
-            read(applied(columns_query, nested), {table.quoted()}, {copy.quoted()});
+            read(applied(columns_query, nested), {table.quoted(), source_decimals_},
+                 {copy.quoted(), copy_decimals_});
         if (!columns) return std::unexpected(columns.error());
         if (columns->copy.empty()) return {};  // the comparison of rows has reported it
         report_columns(copy, *columns);
@@ -179,18 +185,6 @@ class schema_comparison {
             report_only(each->source, each->copy, "the target lacks the source's ");
             report_only(each->copy, each->source, "only the target has the ");
         }
-        return {};
-    }
-
-    // The copy has the same integers, and its locale places the decimal point.
-    database_result<void> compare_money() const {
-        const auto used = servers_.source.query(money_use_query);
-        if (!used) return std::unexpected(used.error());
-        if (!used->empty() &&
-            read_money_decimals(servers_.source) != read_money_decimals(servers_.copy))
-            report_general(servers_.host, "missing",
-                           "money has another number of decimals in the target; give it the "
-                           "source's lc_monetary");
         return {};
     }
 
@@ -265,8 +259,7 @@ class schema_comparison {
             text += each.text("kind") == "type" || each.text("sql") == "none" ? " differs in the "
                                                                               : " lacks the ";
             text += each.string("kind") + " of " + name + ": the source has ";
-            text += each.string("sql") + ", and the target " + copy->second->string("sql");
-            if (copy->second->text("sql") == "a sequence") text += " that the column owns";
+            text += described(each) + ", and the target " + described(*copy->second);
             if (each.text("kind") == "primary key")
                 text = "column " + name + " of " + table.text() +
                        " is in the primary key only in the " +
@@ -342,6 +335,9 @@ class schema_comparison {
     }
 
     const compared_servers& servers_;
+    // By lc_monetary. The sink reads and writes money with two.
+    std::string source_decimals_;
+    std::string copy_decimals_;
 };
 
 }  // namespace
@@ -367,7 +363,6 @@ database_result<void> compare_schemas(const compared_servers& servers,
         }
     }
     if (done) done = comparison.compare_views(copies);
-    if (done) done = comparison.compare_money();
     return done ? comparison.compare_database() : done;
 }
 

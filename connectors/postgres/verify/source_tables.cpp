@@ -42,7 +42,7 @@ bool is_never_truncated(const typed_column& column, const event_options& events)
     if (column.is_array) return false;
     const auto& type = column.element;
     return type == "bool" || type == "int2" || type == "int4" || type == "int8" ||
-           (type == "bytea" && events.format != event_format::exact);
+           (type == "bytea" && events.format != event_format::exact && !events.values.as_debezium);
 }
 
 sourced_table as_sourced(const table_facts& table, std::vector<typed_column> all,

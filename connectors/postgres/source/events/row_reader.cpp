@@ -39,6 +39,13 @@ std::string_view first_characters(std::string_view text, std::uint32_t character
     return text.substr(0, at);
 }
 
+// Debezium counts the characters of the encoded value, if that is a text.
+std::string_view first_bytes(const codec& with, std::string_view text, std::size_t size) {
+    if (with.is != form::bytes) size = with.is == form::hex ? size / 2 : size * 3 / 4;
+    // A bytea is \x and two digits for each byte.
+    return text.substr(0, with.encodes_text ? size : 2 + 2 * size);
+}
+
 }  // namespace
 
 std::string_view row_reader::mask(std::uint32_t characters) const {
@@ -52,9 +59,7 @@ std::string_view row_reader::changed_text(const place& at, std::string_view text
         case column_change::kind::mask:
             return mask(at.change->characters);
         case column_change::kind::truncate:
-            // The text is \x and two digits for each byte.
-            if (at.with.may_cut_bytes)
-                return text.substr(0, 2 + 2 * std::size_t{at.change->characters});
+            if (at.with.may_cut_bytes) return first_bytes(at.with, text, at.change->characters);
             return can_truncate(at.with) ? first_characters(text, at.change->characters) : text;
         case column_change::kind::hash: {
             const auto hash = hash_text(*at.change, text, options_.has_debezium_defaults);

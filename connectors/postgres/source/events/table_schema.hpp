@@ -36,8 +36,7 @@ struct column_plan {
 };
 
 inline bool can_truncate(const codec& with) {
-    return with.is == form::text || with.is == form::decimal_text || with.encodes_text ||
-           with.may_cut_bytes;
+    return with.is == form::text || with.is == form::decimal_text || with.may_cut_bytes;
 }
 
 // By column of the relation: dimensions of its arrays, with has_null if null is a value of it; 0:

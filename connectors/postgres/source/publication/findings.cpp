@@ -84,8 +84,7 @@ class capture_judgement {
         for (const auto& each : table.of.columns) {
             if (!now_.money.types.contains(each.type) || !rules.captures(table.of, each)) continue;
             const auto* change = rules.change_of(table.of, each);
-            if (change != nullptr && change->is != column_change::kind::truncate && !each.in_key)
-                continue;
+            if (change != nullptr && change->is != column_change::kind::truncate) continue;
             out_.warn(
                 "tables",
                 "column " + each.name + " of " + table.name() + " has money with " +
