@@ -14,7 +14,8 @@ struct keyless_row {
     bool begins_load = false;  // by its header; a snapshot's first row also has a marker for that
     // The table has older rows. Rows of other partitions may have been written first but be newer.
     bool follows_rows = false;
-    bool has_key = false;  // a snapshot's first row, whose key has no null but others may
+    // This first row of a snapshot has a complete key. Later rows may have a null in theirs.
+    bool has_key = false;
 };
 
 class keyless_loads {

@@ -20,7 +20,8 @@ struct record_shape {
     bool is_event = false;
     bool has_null_key = false;  // a row of a view, such as the group of nulls
     bool only_deletes = false;  // the table may not be ready for rows with this key
-    // Of a captured table. The sink must not fill one that is named like a record column.
+    // Columns that the source has dropped. If one is named _value, for example, the sink keeps its
+    // values instead of writing the record into it.
     std::set<std::string> former_columns = {};
 };
 

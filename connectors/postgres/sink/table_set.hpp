@@ -114,7 +114,7 @@ class table_set {
     database_result<void> drop_unused_columns(table_feed& feed);
     // Deletes the table's rows if the feed awaits a truncate.
     database_result<void> finish_truncate(table_feed& feed);
-    // Fails if the feed's table is the one that its source reads.
+    // Returns an error if the sink would write to the table that the source captures.
     database_result<void> refuse_loop(const table_feed& feed, const weir_record& record);
 
     database_result<void> flush(sink_table& table);
