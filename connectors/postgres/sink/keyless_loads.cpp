@@ -26,6 +26,11 @@ bool keyless_loads::add(const keyless_row& row) {
     return !is_first && repeats && (row.marker != "true" || row.begins_load);
 }
 
+std::optional<keyless_loads::origin> keyless_loads::origin_of(const std::string& writer) const {
+    const auto found = writers_.find(writer);
+    return found == writers_.end() ? std::nullopt : std::optional(found->second);
+}
+
 keyless_loads keyless_loads::from_json(const base::json::value& from) {
     keyless_loads out;
     for (const auto& [writer, load] : from.members()) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 
 #include "base/json/value.hpp"
 
@@ -20,8 +21,13 @@ struct keyless_row {
 
 class keyless_loads {
   public:
+    // What has written all of a writer's rows so far; `reload`: a further snapshot has begun. The
+    // letters are stored.
+    enum class origin : char { snapshot = 's', back_fill = 'b', other = 'o', reload = 'r' };
+
     // Returns whether the row shows that its load may repeat older rows.
     bool add(const keyless_row& row);
+    std::optional<origin> origin_of(const std::string& writer) const;
     bool empty() const { return writers_.empty(); }
     bool operator==(const keyless_loads&) const = default;
 
@@ -29,10 +35,6 @@ class keyless_loads {
     base::json::value json() const;
 
   private:
-    // What has written all of a writer's rows so far; `reload`: a further snapshot has begun. The
-    // letters are stored.
-    enum class origin : char { snapshot = 's', back_fill = 'b', other = 'o', reload = 'r' };
-
     std::map<std::string, origin> writers_;
 };
 

@@ -342,9 +342,9 @@ void table_notes::note_keyless_row(noted_table& table, keyless_row row, std::int
     // An earlier release has noted no rows.
     row.follows_rows =
         note.is_written ? is_later : began_earlier_ && note.has_rows && !table.may_begin_load;
-    const auto before = note.keyless;
+    const auto before = note.keyless.origin_of(row.writer);
     const bool repeats = note.keyless.add(row);
-    if (note.keyless != before) note_change(table);
+    if (note.keyless.origin_of(row.writer) != before) note_change(table);
     if (repeats && table.is_copy) set(table, &table_note::has_repeated_rows);
 }
 
