@@ -320,6 +320,16 @@ def bytes_as_text_are_a_problem_also_after_the_undo(sync):
 
 
 @full_scenario
+def a_former_mode_counts_within_arrays_and_domains(sync):
+    sync.source("create domain blob as bytea; create table items(id int primary key, b blob[]); "
+                "insert into items values (1, '{ab}')")
+    sync.start(SCHEMAS, PLAIN | SCHEMAS | {"binary.handling.mode": "hex"})
+    sync.expect("select count(*) from items", 1)
+    sync.reload(sync.components(SCHEMAS, PLAIN | SCHEMAS | {"binary.handling.mode": "base64"}))
+    problem(sync, "shop", "binary.handling.mode.*weir reset shop")
+
+
+@full_scenario
 def defaults_in_place_of_null_are_a_problem_after_the_undo(sync):
     sync.source("create table items(id int primary key, note text default 'x'); "
                 "insert into items values (1, null)")

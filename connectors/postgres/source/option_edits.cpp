@@ -111,33 +111,43 @@ bool is_alteration(std::uint32_t item) {
     return item <= first_alteration && first_alteration - item < std::size(altering_options);
 }
 
+// The type and modifier of the column's values, within its domains and arrays.
+std::pair<oid, std::int32_t> innermost_type(const column& field, const type_map& types) {
+    std::pair out(field.type, field.modifier);
+    for (auto found = types.find(out.first); found != types.end(); found = types.find(out.first)) {
+        const auto& known = found->second;
+        if (known.kind != 'd' && (known.category != 'A' || known.element == 0)) break;
+        out.first = known.kind == 'd' ? known.base : known.element;
+        if (known.modifier != -1) out.second = known.modifier;
+    }
+    return out;
+}
+
 // Adds the items of the options that alter values of the column.
 void add_alterations(const column& field, const event_options& events, const type_map& types,
                      bool fills_nulls, std::vector<std::uint32_t>& into) {
     const auto& values = events.values;
     schema_book book;
-    constexpr oid numeric_array = 1231;
-    const bool is_decimal = field.type == oids::numeric || field.type == numeric_array;
-    const bool is_time = field.type == oids::timestamp || field.type == oids::time;
-    const bool has_microseconds = field.modifier < 0 || field.modifier > 3;
+    const auto [type, modifier] = innermost_type(field, types);
+    const bool is_time = type == oids::timestamp || type == oids::time;
+    const bool has_microseconds = modifier < 0 || modifier > 3;
     const auto codec =
         make_codec({.type = field.type, .modifier = field.modifier}, types, values, book);
     const bool is_binary =
-        field.type == oids::bytea ||
-        (codec && (codec->element ? codec->element->may_cut_bytes : codec->may_cut_bytes));
+        type == oids::bytea ||
+        (codec && (codec->element ? codec->element->encodes_text : codec->encodes_text));
     const auto binary = is_binary ? values.binary : binary_mode::bytes;
-    const bool alters[] = {
-        is_decimal && values.decimal == decimal_mode::as_double,
-        is_time && has_microseconds && values.time == time_mode::connect,
-        field.type == oids::interval && values.interval == interval_mode::numeric,
-        field.type == oids::money && values.money_fraction_digits < 2 &&
-            values.decimal == decimal_mode::precise,
-        fills_nulls && field.initial && !field.not_null,
-        binary == binary_mode::base64,
-        binary == binary_mode::base64_url_safe,
-        binary == binary_mode::hex,
-        !values.unknown_types && !codec,
-        field_name_of(field.name, events) != field.name};
+    const bool alters[] = {type == oids::numeric && values.decimal == decimal_mode::as_double,
+                           is_time && has_microseconds && values.time == time_mode::connect,
+                           type == oids::interval && values.interval == interval_mode::numeric,
+                           type == oids::money && values.money_fraction_digits < 2 &&
+                               values.decimal == decimal_mode::precise,
+                           fills_nulls && field.initial && !field.not_null,
+                           binary == binary_mode::base64,
+                           binary == binary_mode::base64_url_safe,
+                           binary == binary_mode::hex,
+                           !values.unknown_types && !codec,
+                           field_name_of(field.name, events) != field.name};
     static_assert(std::size(alters) == std::size(altering_options));
     for (std::uint32_t index = 0; index < std::size(alters); ++index) {
         const auto item = first_alteration - index;
