@@ -41,7 +41,7 @@ std::string_view first_characters(std::string_view text, std::uint32_t character
 
 // Debezium counts the characters of the encoded value, if that is a text.
 std::string_view first_bytes(const codec& with, std::string_view text, std::size_t size) {
-    if (with.is != form::bytes) size = with.is == form::hex ? size / 2 : size * 3 / 4;
+    if (with.is != form::bytes) size = with.is == form::hex ? size / 2 : size / 4 * 3;
     // A bytea is \x and two digits for each byte.
     return text.substr(0, with.encodes_text ? size : 2 + 2 * size);
 }
