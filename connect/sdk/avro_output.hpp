@@ -22,5 +22,7 @@ inline constexpr const char* key_converter_setting = "node.key_converter";
 inline constexpr const char* key_steps_setting = "node.key_steps";
 // For any source: present if its key converter writes decimals as JSON numbers.
 inline constexpr const char* key_decimals_setting = "node.key_decimals";
+// For any source: present if it has start_offsets, so that its keys must equal Connect's.
+inline constexpr const char* key_takeover_setting = "node.key_takeover";
 
 }  // namespace weir::sdk

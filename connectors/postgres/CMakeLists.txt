@@ -47,7 +47,7 @@ weir_connector(postgres
   source/snapshot/table_probe.cpp source/source_hooks.cpp
   source/publication/topic_naming.cpp source/removal.cpp source/source_earlier.cpp
   source/option_edits.cpp source/key_steps.cpp sink/written_columns.cpp
-  sink/keyless_loads.cpp sink/type_checks.cpp database/money_locale.cpp
+  sink/keyless_loads.cpp sink/type_checks.cpp database/used_types.cpp
   sink/field_lists.cpp
   source/source_plan.cpp sink/sink_plan.cpp sink/table_notes.cpp sink/other_writers.cpp
   database/table_parts.cpp sink/constraint_keeper.cpp sink/schema_follower.cpp sink/table_tree.cpp

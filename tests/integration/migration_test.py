@@ -4,6 +4,7 @@ commands of docs/MIGRATE.md replace the real Debezium while the database is writ
 import concurrent.futures
 import json
 import os
+import re
 import subprocess
 import sys
 import threading
@@ -242,6 +243,33 @@ def other_keys_behind_a_definition():
             worker.rest.await_trace("shop", "differ from those that Connect wrote")
 
 
+def keys_that_no_sample_can_compare():
+    """A Connect in London writes the same tstzrange keys as Weir, but only in winter."""
+    types = {"period": True, "period[]": True, "visit": True, "regclass": True, "name": True,
+             "time[]": True, "interval": True, "hstore": True, "int2vector": True, "pair": False,
+             "tsrange": False, "int8range": False, "timestamptz": False, "int[]": False,
+             "region": False, "date": False, "inet": False}
+    with Postgres() as database, Node() as broker:
+        columns = ", ".join(f'"{name}" {name}' for name in types)
+        key = ", ".join(f'"{name}"' for name in types)
+        database.sql(f"""create domain period as tstzrange; create type pair as (a int, b text);
+            create type visit as (at timestamptz); create type region as enum ('a');
+            create extension hstore; create table t ({columns}, other period, primary key ({key}));
+            create publication p for table t""")
+        at = lsn(database.value("select lsn from pg_create_logical_replication_slot('shop', "
+                                "'pgoutput')"))
+        body = capture(database, "shop", at)
+        with Worker(body, broker.address) as worker:
+            worker.await_problem("Keys after a takeover")
+            named = set(re.findall(r"column (\S+) of public.t is in the key", worker.log()))
+            assert named == {name for name, differs in types.items() if differs}, named
+            assert "column other" not in worker.log()
+            worker.reload_with(body + 'smt = [{type = "ValueToKey", fields = ["after"]}]\n')
+            worker.await_log("column other of public.t may get into the key")
+            worker.reload_with(body.split("start_offsets")[0])
+            wait_for(lambda: "Keys after" not in worker.page("/health"), SECONDS, "no problem")
+
+
 def no_keys():
     """Debezium takes a partial unique index for the key."""
     other_keys("create table t (id int); create unique index on t (id) where id > 0")
@@ -353,5 +381,5 @@ if __name__ == "__main__":
     run_scenarios([start_offsets, other_keys, stop_within_a_key_change],
                   [no_keys, other_notation, truncate_comes_first, transaction_metadata_continues,
                    stop_within_an_exact_key_change, stop_within_a_key_change_without_keys,
-                   other_keys_behind_a_definition,
+                   other_keys_behind_a_definition, keys_that_no_sample_can_compare,
                    a_message_shares_its_lsn_with_the_next_row, debezium_under_load])

@@ -301,14 +301,22 @@ def money_without_two_decimals_is_a_problem_without_exact(sync):
         os.chmod(locales, 0o755)
         subprocess.run(["localedef", "-i", "ja_JP", "-f", "UTF-8", locales + "/yen"], check=True)
         with mock.patch.dict(os.environ, LOCPATH=locales), Postgres(lc_monetary="'yen'") as server:
-            server.sql("create domain price as money; create table t(id int primary key, m price)")
+            server.sql("""create domain price as money; create type span as range (subtype = price);
+                create table t(id int primary key, m price, s span_multirange)""")
             server.sql("insert into t values (1, 1234)")
             sync.start(source={"dsn": server.dsn()})
             sync.expect("select m::numeric * 100 from t", 1234)
             assert "problems" not in sync.weir.page("/health")
-            assert "decimals of money of m: the source has 0" in sync.verb("cutover", 1)
+            assert "money (lc_monetary) of m: the source has 0" in sync.verb("cutover", 1)
             sync.reload(sync.components(source={"dsn": server.dsn(), "format": "debezium"}))
             wait_for_problem(sync, "column m of public.t has money with 0 decimals")
+            server.sql("alter table t drop m")
+            wait_for_problem(sync, "column s of public.t has money with 0 decimals")
+            server.sql("drop table t; create table masked(m money primary key)")
+            sync.reload(sync.components(source={
+                "dsn": server.dsn(), "format": "debezium", "columns.plain_keys": True,
+                "columns.distinct_keys": False, "column.mask.with.3.chars": "public.masked.m"}))
+            wait_for_problem(sync, "column m of public.masked has money with 0 decimals")
 
 
 if __name__ == "__main__":

@@ -28,23 +28,24 @@ inline std::string attributes_of_type() {
   FROM (SELECT DISTINCT path, place FROM nested WHERE path <> '{}') paths))";
 }
 
-// The labels of the enums within the pg_type `t`; null if it has none.
-inline std::string labels_of_type() {
-    return R"((
+// A WITH clause: `nested` has the `id` of the pg_type `t` and of each type within it.
+inline std::string with_nested_types() {
+    return R"(
   WITH RECURSIVE nested AS (SELECT t.oid AS id UNION
     SELECT part.id FROM nested JOIN pg_type n ON n.oid = nested.id, )" +
-           std::string(parts_of_type) + R"()
+           std::string(parts_of_type) + ")";
+}
+
+// The labels of the enums within the pg_type `t`; null if it has none.
+inline std::string labels_of_type() {
+    return "(" + with_nested_types() + R"(
   SELECT string_agg(enumlabel, ', ' ORDER BY enumtypid::regtype::text COLLATE "C", enumsortorder)
   FROM pg_enum JOIN nested ON enumtypid = id))";
 }
 
 // Whether the pg_type `t` is or contains money.
 inline std::string type_has_money() {
-    return R"(EXISTS (
-  WITH RECURSIVE nested AS (SELECT t.oid AS id UNION
-    SELECT part.id FROM nested JOIN pg_type n ON n.oid = nested.id, )" +
-           std::string(parts_of_type) + R"()
-  SELECT FROM nested WHERE id = 'money'::regtype))";
+    return "EXISTS (" + with_nested_types() + " SELECT FROM nested WHERE id = 'money'::regtype)";
 }
 
 }  // namespace weir::connectors::postgres

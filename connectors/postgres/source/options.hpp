@@ -81,6 +81,7 @@ struct source_settings {
     std::string key_converter;          // empty for plain JSON
     std::string key_steps;              // see sdk::key_steps_setting
     bool has_numeric_keys = false;      // decimals are JSON numbers there
+    bool takes_over = false;            // start_offsets is set
     std::optional<bool> distinct_keys;  // columns.distinct_keys; none: as the position has it
     slot_settings slot;
     publication_settings publication;

@@ -5,8 +5,8 @@
 #include <set>
 
 #include "base/text/lists.hpp"
-#include "connectors/postgres/database/money_locale.hpp"
 #include "connectors/postgres/database/type_sql.hpp"
+#include "connectors/postgres/database/used_types.hpp"
 #include "connectors/postgres/verify/common_form.hpp"
 #include "connectors/postgres/verify/target_survey.hpp"
 
@@ -155,10 +155,10 @@ class schema_comparison {
           copy_decimals_(std::to_string(read_money_decimals(servers.copy))) {}
 
     database_result<void> compare_table(const target_name& table, const target_name& copy) const {
-        const auto nested = "('enum labels', " + labels_of_type() + "), ('attributes', " +
-                            attributes_of_type() +
-                            "), ('decimals of money', CASE WHEN $2::text = '2' THEN '2' WHEN " +
-                            type_has_money() + " THEN $2 ELSE '2' END)";
+        const auto nested =
+            "('enum labels', " + labels_of_type() + "), ('attributes', " + attributes_of_type() +
+            "), ('decimals of money (lc_monetary)', CASE WHEN $2::text = '2' THEN '2' WHEN " +
+            type_has_money() + " THEN $2 ELSE '2' END)";
         const auto columns =
             read(applied(columns_query, nested), {table.quoted(), source_decimals_},
                  {copy.quoted(), copy_decimals_});

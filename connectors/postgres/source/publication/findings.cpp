@@ -6,7 +6,9 @@
 
 #include "base/text/lists.hpp"
 #include "connectors/postgres/source/events/record_key.hpp"
+#include "connectors/postgres/source/events/record_names.hpp"
 #include "connectors/postgres/source/events/table_notices.hpp"
+#include "connectors/postgres/source/key_steps.hpp"
 #include "connectors/postgres/source/publication/publication_plan.hpp"
 
 namespace weir::connectors::postgres {
@@ -30,6 +32,7 @@ class capture_judgement {
         for (const auto* each : captured) {
             judge_table(*each);
             judge_money(*each);
+            judge_taken_keys(*each);
             if (const auto shared = topics.add(each->of, settings_.events))
                 out_.warn("topic", *shared);
             const auto names = check_avro_names(each->of, settings_.events);
@@ -81,10 +84,16 @@ class capture_judgement {
         if (now_.money.decimals == 2) return;
         const auto& rules = settings_.events.columns;
         const bool is_exact = settings_.events.format == event_format::exact;
+        const auto key = record_key_of(table);
         for (const auto& each : table.of.columns) {
-            if (!now_.money.types.contains(each.type) || !rules.captures(table.of, each)) continue;
+            if (!now_.money.types.contains(each.type)) continue;
             const auto* change = rules.change_of(table.of, each);
-            if (change != nullptr && change->is != column_change::kind::truncate) continue;
+            const bool is_hidden =
+                !rules.captures(table.of, each) ||
+                (change != nullptr && change->is != column_change::kind::truncate);
+            const bool is_plain_key =
+                settings_.events.has_plain_keys && std::ranges::count(key, each.name) > 0;
+            if (is_hidden && !is_plain_key) continue;
             out_.warn(
                 "tables",
                 "column " + each.name + " of " + table.name() + " has money with " +
@@ -93,6 +102,25 @@ class capture_judgement {
                     "change it to numeric or exclude it. Only an exact copy with the same "
                     "lc_monetary is right",
                 is_exact ? run_effect::warning : run_effect::problem);
+        }
+    }
+
+    // The worker compares a sample of keys, which cannot vouch for all values of these types.
+    void judge_taken_keys(const table_facts& table) {
+        for (const auto& each : table.of.columns) {
+            if (!now_.types_unlike_debezium.contains(each.type)) continue;
+            const bool is_in_key = std::ranges::count(record_key_of(table), each.name) > 0;
+            const auto topic = topic_of(table.of, settings_.events);
+            const bool may_be_in_key = settings_.events.columns.captures(table.of, each) &&
+                                       !key_steps(settings_).of_topic(topic).key.empty();
+            if (!is_in_key && !may_be_in_key) continue;
+            out_.warn("tables",
+                      "column " + each.name + " of " + table.name() +
+                          (is_in_key ? " is in the key" : " may get into the key through `smt`") +
+                          ", and Debezium may write values of its type differently. Rows with "
+                          "such keys change partitions, and tombstones miss them; see \"Keys "
+                          "after a takeover\" in MIGRATE.md",
+                      run_effect::problem);
         }
     }
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "connectors/postgres/database/catalogue.hpp"
-#include "connectors/postgres/database/money_locale.hpp"
+#include "connectors/postgres/database/used_types.hpp"
 #include "connectors/postgres/source/options.hpp"
 
 namespace weir::connectors::postgres {
@@ -26,6 +26,7 @@ struct server_survey {
     std::vector<table_facts> tables;        // that are captured
     std::vector<table_facts> signal_table;  // empty if there is none
     money_locale money;
+    std::set<oid> types_unlike_debezium;  // read only for a takeover
 };
 
 // What a running source does about a finding.

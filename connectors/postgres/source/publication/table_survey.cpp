@@ -255,6 +255,9 @@ database_result<server_survey> read_survey(const source_settings& settings, sql_
         if (*table) out.signal_table.push_back(std::move(**table));
     }
     out.money = read_money_locale(on, out.tables);
+    if (settings.takes_over &&
+        !keep(read_types_unlike_debezium(on, out.tables), out.types_unlike_debezium))
+        return std::unexpected(error);
     mark_published(out.listed, out.signal_table);
     mark_published(out.listed, out.tables);
     settle_tables(settings, out.publication, columns, out.tables);
