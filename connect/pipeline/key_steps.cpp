@@ -63,6 +63,8 @@ std::string describe_key_steps(const std::vector<data::transform_step>& steps, b
         } else if (!items.empty()) {
             entry.set("field", checksum_of(fmt::format("{}|{}", short_type(step.type), items)));
         }
+        if (step.type.ends_with("ValueToKey") || step.type.ends_with("EventRouter"))
+            entry.set("copies", true);
         // Until a step unwraps events, a tombstone only repeats a delete.
         const bool drops_tombstones = is_filter(step) && step.predicate.ends_with("Tombstone");
         if (may_unwrap(step)) entry.set("truncates", true);

@@ -77,8 +77,9 @@ std::string_view time_unit(double count) {
 
 std::string_view temporal_notation(encoding type, std::string_view text) {
     const auto count = base::parse_number<std::int64_t>(text);
+    if (!count && has_only(text.substr(0, 1), "+-0123456789")) return "ISO 8601 text";
     if (!count)
-        return has_only(text.substr(0, 1), "+-0123456789") ? "ISO 8601 text" : "Java's text";
+        return text.contains(" UTC ") ? "Java's text in UTC" : "Java's text in another zone";
     if (type == encoding::date) return "days";
     if (*count == 0) return {};
     const bool is_time =

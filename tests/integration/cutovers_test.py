@@ -321,10 +321,11 @@ def bytes_as_text_are_a_problem_also_after_the_undo(sync):
 
 @full_scenario
 def a_former_mode_counts_within_arrays_and_domains(sync):
-    sync.source("create domain blob as bytea; create table items(id int primary key, b blob[]); "
-                "insert into items values (1, '{ab}')")
+    sync.source("create table items(id int primary key); insert into items values (1)")
     sync.start(SCHEMAS, PLAIN | SCHEMAS | {"binary.handling.mode": "hex"})
     sync.expect("select count(*) from items", 1)
+    sync.source("create domain blob as bytea; alter table items add b blob[] default '{ab}'")
+    sync.expect("select count(b) from items", 1)  # by a back-fill, which follows a survey
     sync.reload(sync.components(SCHEMAS, PLAIN | SCHEMAS | {"binary.handling.mode": "base64"}))
     problem(sync, "shop", "binary.handling.mode.*weir reset shop")
 

@@ -35,10 +35,10 @@ SELECT bool_or(is_base AND NOT is_always_equal AND NOT is_equal_alone)
   OR bool_or(is_base AND is_equal_alone) AND bool_or(is_container)
 FROM nested JOIN pg_type ON oid = id,
   LATERAL (SELECT typtype = 'b' AND (typcategory <> 'A' OR typarray <> 0)) base(is_base),
-  LATERAL (SELECT NOT is_base AND typtype NOT IN ('d', 'e') AND typname !~ '^(ts|date)range$',
-    typname = ANY ('{bool,int2,int4,int8,oid,numeric,char,bpchar,varchar,text,citext,uuid}'),
+  LATERAL (SELECT NOT is_base AND typtype NOT IN ('d', 'e') AND typname !~ '^(ts|date|num)range$',
+    typname = ANY ('{bool,int2,int4,int8,oid,char,bpchar,varchar,text,citext,uuid}'),
     typname = ANY ('{float4,float8,money,bytea,bit,varbit,date,time,timetz,timestamp,timestamptz,
-      inet,cidr,macaddr,macaddr8,json,jsonb,ltree}'))
+      numeric,inet,cidr,macaddr,macaddr8,json,jsonb,ltree}'))
     kind(is_container, is_always_equal, is_equal_alone))";
 
 // The setting ends with the statement's transaction.

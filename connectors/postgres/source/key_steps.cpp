@@ -45,6 +45,7 @@ key_steps::key_steps(const source_settings& settings) {
         if (each["needs_tombstones"].is_true() && !settings.events.tombstones)
             added.skipped |= operation_bit('d');
         added.fills_nulls = each["defaults"].is_true();
+        added.copies_to_key = each["copies"].is_true();
         added.routes = each["routes"].is_true();
         added.outbox_column = each["outbox"].string();
         added.negates = each["negate"].is_true();
@@ -87,6 +88,7 @@ key_steps::effects key_steps::of_topic(std::string_view topic) const {
         if (!each.omits.empty() && !each.negates) out.masks.push_back(each.omits);
         out.skipped |= each.skipped;
         out.fills_nulls |= each.fills_nulls;
+        out.copies_to_key |= each.copies_to_key;
     }
     return out;
 }

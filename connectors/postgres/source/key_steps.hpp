@@ -17,6 +17,7 @@ class key_steps {
         std::vector<std::string> masks;      // the same, without steps whose predicate is negated
         std::uint32_t skipped = 0;           // see operation_bit()
         bool fills_nulls = false;
+        bool copies_to_key = false;  // any column may become the key
     };
     effects of_topic(std::string_view topic) const;
     bool always_skips(char operation) const;
@@ -41,6 +42,7 @@ class key_steps {
         bool routes = false;
         std::uint32_t skipped = 0;  // see operation_bit()
         bool fills_nulls = false;
+        bool copies_to_key = false;
         // Its predicate is not decided by a table's own topic.
         bool is_uncertain = false;
 

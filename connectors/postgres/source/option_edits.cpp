@@ -128,15 +128,14 @@ void add_alterations(const column& field, const event_options& events, const typ
                      bool fills_nulls, std::vector<std::uint32_t>& into) {
     const auto& values = events.values;
     schema_book book;
-    const auto [type, modifier] = innermost_type(field, types);
-    const bool is_time = type == oids::timestamp || type == oids::time;
-    const bool has_microseconds = modifier < 0 || modifier > 3;
     const auto codec =
         make_codec({.type = field.type, .modifier = field.modifier}, types, values, book);
-    const bool is_binary =
-        type == oids::bytea ||
-        (codec && (codec->element ? codec->element->encodes_text : codec->encodes_text));
-    const auto binary = is_binary ? values.binary : binary_mode::bytes;
+    auto [type, modifier] = innermost_type(field, types);
+    if (codec && (codec->element ? codec->element->encodes_text : codec->encodes_text))
+        type = oids::bytea;
+    const bool is_time = type == oids::timestamp || type == oids::time;
+    const bool has_microseconds = modifier < 0 || modifier > 3;
+    const auto binary = type == oids::bytea ? values.binary : binary_mode::bytes;
     const bool alters[] = {type == oids::numeric && values.decimal == decimal_mode::as_double,
                            is_time && has_microseconds && values.time == time_mode::connect,
                            type == oids::interval && values.interval == interval_mode::numeric,

@@ -1,4 +1,5 @@
 // Keeps a running source up to date with its tables: surveys, findings, back-fills, column rules.
+#include <algorithm>
 #include <utility>
 
 #include "connectors/postgres/source/rules/hashing.hpp"
@@ -12,6 +13,13 @@ constexpr std::chrono::seconds tables_again{10};  // after a survey that failed
 
 std::string and_more(std::size_t count) {
     return count > 1 ? " (and " + std::to_string(count - 1) + " more; see the log)" : "";
+}
+
+bool has_unknown_type(const std::vector<table_facts>& tables, const type_map& types) {
+    return std::ranges::any_of(tables, [&](const table_facts& table) {
+        return std::ranges::any_of(table.of.columns,
+                                   [&](const column& each) { return !types.contains(each.type); });
+    });
 }
 
 // Empty if each table whose topic may have rows is published.
@@ -231,7 +239,11 @@ bool postgres_source::adopt_survey() {
     }
     opened_.captured = std::move(*now);
     report(opened_.captured.findings);
-    follow_options(types_);
+    // The stream reads a new type only at its first row.
+    if (has_unknown_type(opened_.captured.tables, types_))
+        follow_options(read_types(*opened_.catalogue).value_or(types_));
+    else
+        follow_options(types_);
     watch_.know(opened_.captured.state);
     begin_backfill();
     has_fresh_survey_ = true;

@@ -29,10 +29,11 @@ class capture_judgement {
         if (captured.empty())
             out_.error("tables", "no table in database " + now_.server.database + " matches");
         topic_owners topics;
+        const key_steps steps(settings_);
         for (const auto* each : captured) {
             judge_table(*each);
             judge_money(*each);
-            judge_taken_keys(*each);
+            judge_taken_keys(*each, steps);
             if (const auto shared = topics.add(each->of, settings_.events))
                 out_.warn("topic", *shared);
             const auto names = check_avro_names(each->of, settings_.events);
@@ -99,21 +100,23 @@ class capture_judgement {
                 "column " + each.name + " of " + table.name() + " has money with " +
                     std::to_string(now_.money.decimals) +
                     " decimals by lc_monetary, but its events have 2, so their amounts are wrong; "
-                    "change it to numeric or exclude it. Only an exact copy with the same "
-                    "lc_monetary is right",
+                    "change it to numeric" +
+                    (is_plain_key ? "" : " or exclude it") +
+                    ". Only an exact copy with the same lc_monetary is right",
                 is_exact ? run_effect::warning : run_effect::problem);
         }
     }
 
     // The worker compares a sample of keys, which cannot vouch for all values of these types.
-    void judge_taken_keys(const table_facts& table) {
+    void judge_taken_keys(const table_facts& table, const key_steps& steps) {
+        if (now_.types_unlike_debezium.empty()) return;
+        const auto key = record_key_of(table);
+        const bool copies = steps.of_topic(topic_of(table.of, settings_.events)).copies_to_key;
         for (const auto& each : table.of.columns) {
             if (!now_.types_unlike_debezium.contains(each.type)) continue;
-            const bool is_in_key = std::ranges::count(record_key_of(table), each.name) > 0;
-            const auto topic = topic_of(table.of, settings_.events);
-            const bool may_be_in_key = settings_.events.columns.captures(table.of, each) &&
-                                       !key_steps(settings_).of_topic(topic).key.empty();
-            if (!is_in_key && !may_be_in_key) continue;
+            const bool is_in_key = std::ranges::count(key, each.name) > 0;
+            const bool may_be_copied = copies && settings_.events.columns.captures(table.of, each);
+            if (!is_in_key && !may_be_copied) continue;
             out_.warn("tables",
                       "column " + each.name + " of " + table.name() +
                           (is_in_key ? " is in the key" : " may get into the key through `smt`") +

@@ -79,6 +79,15 @@ TEST(key_notations, accepts_values_that_only_look_like_another_mode) {
         EXPECT_EQ(compare_values(type, own, stored), "") << own;
 }
 
+TEST(key_notations, finds_the_time_zone_of_a_java_date) {
+    const std::string own = "Struct{id=Fri Jan 01 00:00:00 UTC 2027}";
+    EXPECT_TRUE(compare(encoding::date, own, {"Struct{id=Fri Jan 01 01:00:00 CET 2027}"})
+                    .contains("another zone"));
+    EXPECT_NE(compare(encoding::timestamp_ms, own, {"Struct{id=Sat Jan 02 00:00:00 GMT 2027}"}),
+              "");
+    EXPECT_EQ(compare(encoding::date, own, {"Struct{id=Sat Jan 02 00:00:00 UTC 2027}"}), "");
+}
+
 TEST(key_notations, reads_keys_with_schemas_as_text_and_of_one_value) {
     EXPECT_NE(compare(encoding::hex, R"({"schema":{},"payload":{"id":"61"}})",
                       {R"({"schema":{},"payload":{"id":"YQ=="}})"}),

@@ -203,6 +203,18 @@ TEST(topics, that_two_tables_share_are_told_once) {
     EXPECT_THAT(wanted.writer().take_notices(), IsEmpty());
 }
 
+TEST(truncated_bytes, stay_within_the_limit_in_each_mode) {
+    for (const auto& [mode, text] : {std::array{"base64", "YWJj"}, std::array{"hex", "616263"},
+                                     std::array{"bytes", "YWJjZGVmZw=="}}) {
+        event_rig rig(with({{"binary.handling.mode", mode},
+                            {"debezium.values", "true"},
+                            {"column.truncate.to.7.chars", "public.orders.name"}}));
+        rig.table.columns[1].type = 17;  // bytea
+        rig.write(operation::create, {"1", "\\x616263646566676869", "1.00"});
+        EXPECT_THAT(rig.value(0), HasSubstr(R"("name":")" + std::string(text) + '"')) << mode;
+    }
+}
+
 TEST(logical_messages, have_a_topic_with_a_dot) {
     const written_settings delimiter = {{"topic.delimiter", "-"}};
     EXPECT_EQ(message_topic(with(delimiter)), "shop.message");
