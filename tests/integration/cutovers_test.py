@@ -320,6 +320,17 @@ def bytes_as_text_are_a_problem_also_after_the_undo(sync):
 
 
 @full_scenario
+def a_key_that_becomes_null_is_a_problem(sync):
+    sync.source("create table items(id timestamptz primary key, n numeric(5, 2)); "
+                "insert into items values ('294246-12-31', 'NaN')")
+    sync.start(SCHEMAS, PLAIN | SCHEMAS).expect("select count(*) from items", 1)
+    assert "problems" not in sync.weir.page("/health")
+    sync.source("insert into items values ('294276-01-01', 1)")
+    problem(sync, "shop", "rows of public.items share a record key")
+    assert "is after the year 294246" in sync.weir.log()
+
+
+@full_scenario
 def a_former_mode_counts_within_arrays_and_domains(sync):
     sync.source("create table items(id int primary key); insert into items values (1)")
     sync.start(SCHEMAS, PLAIN | SCHEMAS | {"binary.handling.mode": "hex"})

@@ -23,6 +23,7 @@ constexpr failure not_a_number =
 constexpr failure too_long =
     "has too many digits for a Decimal (set decimal.handling.mode to string)";
 constexpr failure too_far = "does not fit into 64 bits (choose another time.precision.mode)";
+constexpr failure too_late = "is after the year 294246 (set format to exact)";
 constexpr failure interval_too_long =
     "does not fit into 64 bits of microseconds (set interval.handling.mode to string)";
 
@@ -319,7 +320,7 @@ class decoding {
 
     failure timestamp(std::string_view text) {
         const auto us = parse_timestamp(text);
-        if (!us) return not_read;
+        if (!us) return text.starts_with("2942") && text.find('-') == 6 ? too_late : not_read;
         const bool infinity = is_infinite(*us);
         const auto ms = *us == infinite         ? infinite_ms
                         : *us == minus_infinite ? minus_infinite_ms

@@ -168,8 +168,8 @@ std::optional<std::int64_t> parse_timestamp(std::string_view text) {
     if (from.is('B') ? !from.take("BC") : false) return std::nullopt;
     if (!read_era(from, year)) return std::nullopt;
     const auto days = base::days_of_date(year, month, day);
-    // Postgres's range, 4714 BC to AD 294276, fits; what does not is none of its timestamps.
-    if (days < -106'000'000 || days > 106'000'000) return std::nullopt;
+    // Postgres counts from 2000, so its last 30 years do not fit.
+    if (days < -106'000'000 || days > 106'751'988) return std::nullopt;
     return days * day_us + us - offset * second_us;
 }
 

@@ -334,8 +334,11 @@ class event_writer::state {
     }
 
     void tell_lost() {
-        if (options_.lost == lost_value::skip) return;
         for (const auto& each : reader_.lost()) {
+            if (each.why != no_placeholder &&
+                std::ranges::count(table_->key(), each.column, &column_plan::index) > 0)
+                activities_.of(table_->of()).has_lost_keys = true;
+            if (options_.lost == lost_value::skip) continue;
             const auto* outcome = each.is_filled
                                       ? "its default, zero or an empty value is in the event"
                                       : "it is null in the event";
