@@ -29,6 +29,11 @@ bool changes_keys(const data::transform_step& step) {
            option("drop.fields.from.key") == "true";
 }
 
+bool keys_by_value(const data::transform_step& step) {
+    return step.type.ends_with("ValueToKey") || step.type.ends_with("EventRouter") ||
+           step.type.ends_with("PartitionRouting");
+}
+
 // The items of the step's options that name one of the fields, as in "id" or "id:string".
 std::string items_naming(const data::transform_step& step,
                          const std::set<std::string_view>& fields) {
@@ -63,8 +68,7 @@ std::string describe_key_steps(const std::vector<data::transform_step>& steps, b
         } else if (!items.empty()) {
             entry.set("field", checksum_of(fmt::format("{}|{}", short_type(step.type), items)));
         }
-        if (step.type.ends_with("ValueToKey") || step.type.ends_with("EventRouter"))
-            entry.set("copies", true);
+        if (keys_by_value(step)) entry.set("copies", true);
         // Until a step unwraps events, a tombstone only repeats a delete.
         const bool drops_tombstones = is_filter(step) && step.predicate.ends_with("Tombstone");
         if (may_unwrap(step)) entry.set("truncates", true);

@@ -19,7 +19,7 @@ inline constexpr const char* key_converter_setting = "node.key_converter";
 // and `negate` come from its TopicNameMatches predicate. `hides` lists the columns that it hides.
 // `keeps` lists the only ones that it keeps, and `conditional` says that it has another predicate.
 // `outbox` is the column by which an EventRouter routes. `copies` is true if the step makes the key
-// from the value.
+// or chooses the partition from the value.
 inline constexpr const char* key_steps_setting = "node.key_steps";
 // For any source: present if its key converter writes decimals as JSON numbers.
 inline constexpr const char* key_decimals_setting = "node.key_decimals";

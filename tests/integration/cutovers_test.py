@@ -326,8 +326,16 @@ def a_key_that_becomes_null_is_a_problem(sync):
     sync.start(SCHEMAS, PLAIN | SCHEMAS).expect("select count(*) from items", 1)
     assert "problems" not in sync.weir.page("/health")
     sync.source("insert into items values ('294276-01-01', 1)")
-    problem(sync, "shop", "rows of public.items share a record key")
-    assert "is after the year 294246" in sync.weir.log()
+    problem(sync, "shop", "key lacks the value of public.items.id: is after the year 294246")
+
+
+@full_scenario
+def an_excluded_key_that_becomes_null_is_a_problem(sync):
+    sync.source("create table items(id numeric primary key, n int); "
+                "insert into items values ('NaN', 1)")
+    sync.start(source=PLAIN | {"columns.plain_keys": True, "columns.distinct_keys": False,
+                               "column.exclude.list": "public.items.id"})
+    problem(sync, "shop", "key lacks the value of public.items.id: a Decimal")
 
 
 @full_scenario

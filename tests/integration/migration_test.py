@@ -265,7 +265,7 @@ def keys_that_no_sample_can_compare():
             assert named == {name for name, differs in types.items() if differs}, named
             assert "column other" not in worker.log()
             worker.reload_with(body + 'smt = [{type = "ValueToKey", fields = ["after"]}]\n')
-            worker.await_log("column other of public.t may get into the key")
+            worker.await_log("column other of public.t may decide the key")
             worker.reload_with(body.split("start_offsets")[0])
             wait_for(lambda: "Keys after" not in worker.page("/health"), SECONDS, "no problem")
 

@@ -341,9 +341,9 @@ std::string add_activities(const source_settings& settings, const record_forms& 
                            const table_activities& activities, stored_position& stored) {
     std::string flaw;
     for (const auto& [name, activity] : activities) {
-        if (activity.has_lost_keys && flaw.empty())
-            flaw = "rows of " + name + " share a record key in place of a value that the format " +
-                   "cannot represent (see the log)";
+        if (!activity.lost_key.empty() && flaw.empty())
+            flaw = "a record key lacks the value of " + name + "." + activity.lost_key +
+                   ". Correct the row or the option first. Several rows may share that key";
         const auto form = now.find(name);
         const auto was = stored.earlier.forms.find(name);
         if (form == now.end() || was == stored.earlier.forms.end()) continue;

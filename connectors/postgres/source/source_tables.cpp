@@ -228,6 +228,14 @@ bool postgres_source::adopt_survey() {
     if (clock::now() < tables_due_) return false;
     // With a session of its own: that of the stream is for others to interrupt.
     auto now = survey_beside();
+    // The stream reads a new type only at its first row.
+    std::optional<type_map> newer_types;
+    if (now && has_unknown_type(now->tables, types_)) {
+        if (auto types = read_types(*opened_.catalogue))
+            newer_types = std::move(*types);
+        else
+            now = std::unexpected(failure_from(types.error(), "cannot read the data types"));
+    }
     if (!now) {
         tables_due_ = clock::now() + tables_again;
         const auto text = "cannot check the tables: " + now.error().text;
@@ -239,11 +247,7 @@ bool postgres_source::adopt_survey() {
     }
     opened_.captured = std::move(*now);
     report(opened_.captured.findings);
-    // The stream reads a new type only at its first row.
-    if (has_unknown_type(opened_.captured.tables, types_))
-        follow_options(read_types(*opened_.catalogue).value_or(types_));
-    else
-        follow_options(types_);
+    follow_options(newer_types ? *newer_types : types_);
     watch_.know(opened_.captured.state);
     begin_backfill();
     has_fresh_survey_ = true;

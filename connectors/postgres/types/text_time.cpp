@@ -169,7 +169,7 @@ std::optional<std::int64_t> parse_timestamp(std::string_view text) {
     if (!read_era(from, year)) return std::nullopt;
     const auto days = base::days_of_date(year, month, day);
     // Postgres counts from 2000, so its last 30 years do not fit.
-    if (days < -106'000'000 || days > 106'751'988) return std::nullopt;
+    if (days < -106'000'000 || days > 106'751'981) return std::nullopt;
     return days * day_us + us - offset * second_us;
 }
 

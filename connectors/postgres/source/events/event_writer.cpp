@@ -334,11 +334,8 @@ class event_writer::state {
     }
 
     void tell_lost() {
+        if (options_.lost == lost_value::skip) return;
         for (const auto& each : reader_.lost()) {
-            if (each.why != no_placeholder &&
-                std::ranges::count(table_->key(), each.column, &column_plan::index) > 0)
-                activities_.of(table_->of()).has_lost_keys = true;
-            if (options_.lost == lost_value::skip) continue;
             const auto* outcome = each.is_filled
                                       ? "its default, zero or an empty value is in the event"
                                       : "it is null in the event";
@@ -368,8 +365,12 @@ class event_writer::state {
     bool make_key(const row_source& from, row_values& row) {
         if (!table_->has_key()) return true;
         const auto fields = memory_.take_array<weir_value>(table_->key().size());
-        problem_ = reader_.read_key(*table_, from, fields);
+        lost_cell lost;
+        problem_ = reader_.read_key(*table_, from, fields, lost);
         if (problem_.why != nullptr) return false;
+        if (lost.why != nullptr)
+            activities_.of(table_->of()).lost_key =
+                table_->of().columns[lost.column].name + ": " + lost.why;
         const auto* schema = table_->key_schema();
         for (std::size_t index = 0; index < fields.size(); ++index) {
             const bool is_missing =

@@ -129,13 +129,14 @@ read_problem row_reader::read(const row_schemas& rows, const row_source& from, l
 }
 
 read_problem row_reader::read_key(const table_schema& of, const row_source& from,
-                                  std::span<weir_value> out) const {
+                                  std::span<weir_value> out, lost_cell& lost) const {
     for (std::size_t index = 0; index < of.key().size(); ++index) {
         const auto& plan = of.key()[index];
         decode_state how{.any_dimensions = true, .any_label = true};
         const auto why = read_cell({plan.with, plan.change, plan.length},
                                    known_cell(from, plan.index), how, out[index]);
         if (may_lose(why) || why == no_placeholder) {
+            if (why != no_placeholder) lost = {plan.index, why};
             out[index] = sdk::null_value(plan.with.schema);
         } else if (why != nullptr) {
             return {why, plan.index, 0};

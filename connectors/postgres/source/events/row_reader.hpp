@@ -47,9 +47,10 @@ class row_reader {
     // A value for each of the columns in `rows`.
     read_problem read(const row_schemas& rows, const row_source& from, leniency lenient,
                       std::span<weir_value> out);
-    // A value for each column of the key; null for what is not known.
-    read_problem read_key(const table_schema& of, const row_source& from,
-                          std::span<weir_value> out) const;
+    // A value for each column of the key; null for what is not known. `lost` gets a value that
+    // cannot be represented.
+    read_problem read_key(const table_schema& of, const row_source& from, std::span<weir_value> out,
+                          lost_cell& lost) const;
     // By read(), since forget_lost().
     std::span<const lost_cell> lost() const { return lost_; }
     void forget_lost() { lost_.clear(); }

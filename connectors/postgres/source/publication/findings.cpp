@@ -119,7 +119,8 @@ class capture_judgement {
             if (!is_in_key && !may_be_copied) continue;
             out_.warn("tables",
                       "column " + each.name + " of " + table.name() +
-                          (is_in_key ? " is in the key" : " may get into the key through `smt`") +
+                          (is_in_key ? " is in the key"
+                                     : " may decide the key or partition through `smt`") +
                           ", and Debezium may write values of its type differently. Rows with "
                           "such keys change partitions, and tombstones miss them; see \"Keys "
                           "after a takeover\" in MIGRATE.md",
