@@ -36,6 +36,8 @@ result<void> request::set_parameter(std::string_view name, std::string_view valu
         return refuse(errc::bad_request, "The parameter '{}' must be true or false", name);
     }
     // ":*:" means all contexts, and ":.:" the default context.
+    if (name == "subject" && value.starts_with(":.") && !value.starts_with(":.:"))
+        return refuse(errc::schema_not_found, "Schema not found: contexts are not supported");
     if (name == "subjectPrefix")
         subject_prefix = value.substr(value.starts_with(":*:") || value.starts_with(":.:") ? 3 : 0);
     if ((name != "offset" && name != "limit") || value.empty()) return {};

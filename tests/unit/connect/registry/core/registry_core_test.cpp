@@ -109,6 +109,8 @@ TEST_F(registry_core, bad_requests_have_confluents_codes) {
         EXPECT_EQ(add(subject, an_int), "!42208");
     EXPECT_EQ(add("b", R"({"type":"int","p":")" + std::string(1'000'000, 'x') + "\"}"), "!42209");
     EXPECT_FALSE(request().set_parameter("permanent", "yes"));
+    EXPECT_FALSE(request().set_parameter("subject", ":.context:a"));
+    EXPECT_TRUE(request().set_parameter("subject", ":.:a"));
 }
 
 TEST_F(registry_core, the_level_chooses_the_direction_and_the_versions) {
