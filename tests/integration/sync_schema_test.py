@@ -319,5 +319,15 @@ def money_without_two_decimals_is_a_problem_without_exact(sync):
             wait_for_problem(sync, "column m of public.masked has money with 0 decimals")
 
 
+@full_scenario
+def an_index_function_that_needs_a_search_path_is_named(sync):
+    sync.source("""create function f(int) returns int language sql immutable as 'select $1';
+        create function g(int) returns bool language sql immutable as 'select f($1) > 0';
+        create table t(id int primary key, v int); insert into t values (1, 1)""")
+    sync.start().equal("t")
+    sync.source("create index on t(v) where g(v)")
+    assert re.search('function "g" during inlining.*ALTER FUNCTION', sync.verb("verify", 2))
+
+
 if __name__ == "__main__":
     main()

@@ -164,6 +164,12 @@ struct connection::state {
             if (const auto* part = PQresultErrorField(result, field); part != nullptr)
                 text.append(before).append(part);
         }
+        // The planner inlines the SQL functions of a table's indexes for any query on the table.
+        const auto* context = PQresultErrorField(result, PG_DIAG_CONTEXT);
+        if (context != nullptr && std::string_view(context).contains("during inlining")) {
+            text.append("; context: ").append(context);
+            text += "; if that function needs a search_path, give it one with ALTER FUNCTION";
+        }
         return failure_of_statement(sqlstate, text, secrets);
     }
 
