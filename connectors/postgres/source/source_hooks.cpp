@@ -60,8 +60,8 @@ sdk::outcome postgres_source::deleted(const sdk::host& host, const sdk::settings
     const auto settings = settings_from(before);
     if (!settings.slot.drop_on_delete) {
         host.warn("replication slot " + settings.slot.name +
-                  " was kept and still retains WAL, because slot.drop_on_delete is not set. To "
-                  "drop it, run: " +
+                  " was kept and still retains WAL, because slot.drop_on_delete is not set. If "
+                  "no other program uses it, run: " +
                   by_hand(settings));
         return sdk::ok();
     }

@@ -66,6 +66,14 @@ delivered_changes delivered_by_debezium(const offset_json& offset) {
                 static_cast<std::uint32_t>(offset["lsn_events_processed"].integer().value_or(1))};
 }
 
+// After the way back, Debezium has no lsn_commit within its first transaction. That one commits
+// after the position that Debezium was given, but its rows may be older.
+bool is_next_transaction(const offset_json& offset, const position& own) {
+    return is_within_transaction(offset) && offset["lsn_commit"].is_null() &&
+           delivered_by_debezium(offset).transaction != 0 &&
+           offset["ts_usec"].integer().value_or(0) > own.committed_us;
+}
+
 // The claim lets the next task replace the slot for its snapshot. The memory of column rules stays,
 // so that a renamed column remains hidden and hashed keys remain the same.
 void reset_position(const sdk::offsets_request& request, const stored_position& stored,
@@ -92,7 +100,8 @@ void reset_position(const sdk::offsets_request& request, const stored_position& 
 }
 
 // Checks that the slot can stream from the position, and binds the position to this server.
-sdk::outcome bind_to_slot(const source_settings& settings, position& wanted) {
+// `instead` replaces a position that the slot has passed.
+sdk::outcome bind_to_slot(const source_settings& settings, position& wanted, lsn instead) {
     const auto failed = [](const database_error& error) {
         return sdk::retry("Cannot compare the offset with the replication slot: " + error.text);
     };
@@ -107,6 +116,8 @@ sdk::outcome bind_to_slot(const source_settings& settings, position& wanted) {
     const std::string remedy = ". To read the tables again, delete the offsets";
     if (!*slot || (*slot)->wal_status == "lost")
         return sdk::fatal(name + " is missing or lost" + remedy);
+    if (wanted.at < (*slot)->confirmed_flush && instead >= (*slot)->confirmed_flush)
+        wanted.at = instead;
     if (wanted.at < (*slot)->confirmed_flush) {
         return sdk::fatal(name + " has no changes before lsn " + text((*slot)->confirmed_flush) +
                           remedy);
@@ -145,7 +156,9 @@ sdk::outcome move_position(const sdk::offsets_request& request, const source_set
         wanted.transaction = 0;
         wanted.committed_us = 0;
     }
-    if (auto bound = bind_to_slot(settings, wanted); !bound.is_ok()) return bound;
+    const bool follows = stored.log && is_next_transaction(given, *stored.log);
+    const auto bound = bind_to_slot(settings, wanted, follows ? stored.log->at : lsn());
+    if (!bound.is_ok()) return bound;
     request.put(log_partition, offset_of(wanted));
     if (!stored.log) {
         auto earlier = stored.earlier;
