@@ -343,7 +343,7 @@ std::string add_activities(const source_settings& settings, const record_forms& 
     for (const auto& [name, activity] : activities) {
         if (!activity.lost_key.empty() && flaw.empty())
             flaw = "a record key lacks the value of " + name + "." + activity.lost_key +
-                   ". Correct the row or the option first. Several rows may share that key";
+                   ". Until you correct the row or the option, rows may share that key";
         const auto form = now.find(name);
         const auto was = stored.earlier.forms.find(name);
         if (form == now.end() || was == stored.earlier.forms.end()) continue;

@@ -203,7 +203,13 @@ std::expected<surveyed_tables, open_failure> postgres_source::survey_beside() {
         sql_session::open(server_of(settings_, stop_.get_token(), opened_.catalogue->place()));
     if (!session) return failed(session.error(), "no connection");
     const std::stop_callback interrupts(stop_.get_token(), [&] { (*session)->interrupt(); });
-    return survey_tables(host_, settings_, **session, history());
+    auto out = survey_tables(host_, settings_, **session, history());
+    if (!out || !has_unknown_type(out->tables, types_)) return out;
+    // The stream reads a new type only at its first row.
+    auto types = read_types(**session);
+    if (!types) return failed(types.error(), "cannot read the data types");
+    out->newer_types = std::move(*types);
+    return out;
 }
 
 // Others than the stream began with: as if it began now.
@@ -228,14 +234,6 @@ bool postgres_source::adopt_survey() {
     if (clock::now() < tables_due_) return false;
     // With a session of its own: that of the stream is for others to interrupt.
     auto now = survey_beside();
-    // The stream reads a new type only at its first row.
-    std::optional<type_map> newer_types;
-    if (now && has_unknown_type(now->tables, types_)) {
-        if (auto types = read_types(*opened_.catalogue))
-            newer_types = std::move(*types);
-        else
-            now = std::unexpected(failure_from(types.error(), "cannot read the data types"));
-    }
     if (!now) {
         tables_due_ = clock::now() + tables_again;
         const auto text = "cannot check the tables: " + now.error().text;
@@ -247,7 +245,8 @@ bool postgres_source::adopt_survey() {
     }
     opened_.captured = std::move(*now);
     report(opened_.captured.findings);
-    follow_options(newer_types ? *newer_types : types_);
+    const auto newer_types = std::exchange(opened_.captured.newer_types, {});
+    follow_options(newer_types.empty() ? types_ : newer_types);
     watch_.know(opened_.captured.state);
     begin_backfill();
     has_fresh_survey_ = true;

@@ -26,6 +26,7 @@ struct surveyed_tables {
     std::vector<finding> findings;
     server_facts server;
     std::string user;
+    type_map newer_types;  // all types, if a table has one that the running stream does not know
 };
 
 // Reads all that judge() needs, and changes nothing on the server.
