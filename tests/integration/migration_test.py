@@ -224,37 +224,46 @@ def a_message_shares_its_lsn_with_the_next_row():
                 assert values(broker.address, name + ".message") == []
 
 
-def a_transaction_is_open_during_the_way_back():
+def a_transaction_is_open_during_the_way_back(is_slot_behind=False):
     """Debezium's first rows are then older than the position at which it began."""
     with Postgres() as database, Node() as broker:
         database.sql("create table t (id int primary key); create publication p for table t")
         begin = lsn(database.value("select lsn from pg_create_logical_replication_slot('shop', "
                                    "'pgoutput')"))
+        database.sql("select pg_copy_logical_replication_slot('shop', 'earlier')")
+        of_slot = " from pg_replication_slots where slot_name = 'shop'"
         with Worker(capture(database, "shop", begin), broker.address) as worker, \
                 database.connect().cursor() as held:
             held.execute("begin; insert into t values (1) returning txid_current()")
             (transaction,), = held.fetchall()
             database.sql("insert into t values (2)")
             await_equal(lambda: changes(broker.address, "shop"), [("c", 2)])
+            database.sql("create table other ()")  # a keepalive moves the position past this
             written = database.value("select pg_current_wal_lsn()::text")
-            wait_for(lambda: database.value(f"select confirmed_flush_lsn >= '{written}' "
-                                            "from pg_replication_slots"), SECONDS, "the slot")
+            wait_for(lambda: database.value(f"select confirmed_flush_lsn >= '{written}'" + of_slot),
+                     SECONDS, "the slot")
             worker.rest.ok("PUT", "/connectors/shop/stop")
-            wait_for(lambda: not database.value("select active from pg_replication_slots"),
-                     SECONDS, "the source stops")
+            wait_for(lambda: not database.value("select active" + of_slot), SECONDS, "the stop")
             held.execute("insert into t values (3); commit")
             row = lsn(database.value("""select min(lsn) from pg_logical_slot_peek_binary_changes(
                 'shop', null, null, 'proto_version', '1', 'publication_names', 'p')
                 where get_byte(data, 0) = ascii('I')"""))
             assert row < lsn(written)
             offset = {"lsn": row, "lsn_proc": row, "txId": transaction, "messageType": "INSERT"}
-            body = {"offsets": [{"partition": {"server": "shop"}, "offset": offset}]}
-            offset["ts_usec"] = 1  # an old transaction, which the slot no longer has
-            assert worker.rest.call("PATCH", "/connectors/shop/offsets", body)[0] == 400
             offset["ts_usec"] = database.value("select (extract(epoch from now()) * 1e6)::bigint")
-            worker.rest.ok("PATCH", "/connectors/shop/offsets", body)
+            if is_slot_behind:
+                database.sql("""select pg_drop_replication_slot('shop');
+                    select pg_copy_logical_replication_slot('earlier', 'shop')""")
+            stale = [{"lsn": 8, "lsn_proc": 8}] + ([] if is_slot_behind else [{"ts_usec": 1}])
+            for given, status in [(offset | each, 400) for each in stale] + [(offset, 200)]:
+                body = {"offsets": [{"partition": {"server": "shop"}, "offset": given}]}
+                assert worker.rest.call("PATCH", "/connectors/shop/offsets", body)[0] == status
             worker.rest.ok("PUT", "/connectors/shop/resume")
             await_equal(lambda: changes(broker.address, "shop"), [("c", 2), ("c", 3)])
+
+
+def the_slot_is_behind_after_the_way_back():
+    a_transaction_is_open_during_the_way_back(is_slot_behind=True)
 
 
 def other_notation():
@@ -416,4 +425,5 @@ if __name__ == "__main__":
                    stop_within_an_exact_key_change, stop_within_a_key_change_without_keys,
                    other_keys_behind_a_definition, keys_that_no_sample_can_compare,
                    a_message_shares_its_lsn_with_the_next_row,
-                   a_transaction_is_open_during_the_way_back, debezium_under_load])
+                   a_transaction_is_open_during_the_way_back, the_slot_is_behind_after_the_way_back,
+                   debezium_under_load])

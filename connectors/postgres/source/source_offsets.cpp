@@ -34,7 +34,7 @@ std::string shown_offset(const position& at) {
         return at.delivered.offset;
     auto out = offset_json::object({{"lsn", at.at.bytes}});
     if (at.transaction != 0) out.set("txId", at.transaction);
-    if (at.committed_us != 0) out.set("ts_usec", at.committed_us);
+    if (at.transaction != 0 && at.committed_us != 0) out.set("ts_usec", at.committed_us);
     if (at.snapshot == snapshot_state::running) {
         out.set("snapshot", "INITIAL");
         out.set("snapshot_completed", false);
@@ -66,11 +66,15 @@ delivered_changes delivered_by_debezium(const offset_json& offset) {
                 static_cast<std::uint32_t>(offset["lsn_events_processed"].integer().value_or(1))};
 }
 
-// After the way back, Debezium has no lsn_commit within its first transaction. That one commits
-// after the position that Debezium was given, but its rows may be older.
+// After the way back, Debezium knows no commit until its first transaction ends; after a restart
+// within it, lsn_commit repeats lsn_proc. That transaction commits after the position that Debezium
+// was given, but its rows may be older.
 bool is_next_transaction(const offset_json& offset, const position& own) {
-    return is_within_transaction(offset) && offset["lsn_commit"].is_null() &&
-           delivered_by_debezium(offset).transaction != 0 &&
+    const auto kind = offset["messageType"].string();
+    if (!is_within_transaction(offset) && kind != "BEGIN" && kind != "MESSAGE") return false;
+    const auto commit = given_lsn(offset["lsn_commit"]);
+    if (commit.is_set() && commit != given_lsn(offset["lsn_proc"])) return false;
+    return delivered_by_debezium(offset).transaction != 0 &&
            offset["ts_usec"].integer().value_or(0) > own.committed_us;
 }
 
@@ -100,8 +104,8 @@ void reset_position(const sdk::offsets_request& request, const stored_position& 
 }
 
 // Checks that the slot can stream from the position, and binds the position to this server.
-// `instead` replaces a position that the slot has passed.
-sdk::outcome bind_to_slot(const source_settings& settings, position& wanted, lsn instead) {
+// The position is raised to `least`, unless it is too old for a transaction that is still to come.
+sdk::outcome bind_to_slot(const source_settings& settings, position& wanted, lsn least) {
     const auto failed = [](const database_error& error) {
         return sdk::retry("Cannot compare the offset with the replication slot: " + error.text);
     };
@@ -113,11 +117,11 @@ sdk::outcome bind_to_slot(const source_settings& settings, position& wanted, lsn
     if (!server) return failed(server.error());
     const auto text = [](lsn at) { return std::to_string(at.bytes) + " (" + to_text(at) + ")"; };
     const auto name = "The replication slot " + settings.slot.name;
-    const std::string remedy = ". To read the tables again, delete the offsets";
+    const std::string remedy =
+        ". The position is unchanged; to read the tables again, delete the offsets";
     if (!*slot || (*slot)->wal_status == "lost")
         return sdk::fatal(name + " is missing or lost" + remedy);
-    if (wanted.at < (*slot)->confirmed_flush && instead >= (*slot)->confirmed_flush)
-        wanted.at = instead;
+    if (wanted.at >= (*slot)->restart) wanted.at = std::max(wanted.at, least);
     if (wanted.at < (*slot)->confirmed_flush) {
         return sdk::fatal(name + " has no changes before lsn " + text((*slot)->confirmed_flush) +
                           remedy);
@@ -151,14 +155,14 @@ sdk::outcome move_position(const sdk::offsets_request& request, const source_set
             "The offset belongs to an unfinished snapshot, which this source cannot continue; "
             "delete the offsets to take a snapshot");
     }
-    const auto at = resume_lsn(given);
-    if (std::exchange(wanted.at, at) != at) {
-        wanted.transaction = 0;
-        wanted.committed_us = 0;
-    }
+    wanted.at = resume_lsn(given);
     const bool follows = stored.log && is_next_transaction(given, *stored.log);
     const auto bound = bind_to_slot(settings, wanted, follows ? stored.log->at : lsn());
     if (!bound.is_ok()) return bound;
+    if (stored.log && wanted.at != stored.log->at) {
+        wanted.transaction = 0;
+        if (wanted.at < stored.log->at) wanted.committed_us = 0;
+    }
     request.put(log_partition, offset_of(wanted));
     if (!stored.log) {
         auto earlier = stored.earlier;

@@ -211,7 +211,6 @@ void stream_events::be_alive(lsn sent) {
     if (to > reached_.at) {
         reached_.at = to;
         reached_.transaction = 0;
-        reached_.committed_us = 0;
     }
     is_at_stop_ = stop_.is_set() && reached_.at >= stop_;
 }
