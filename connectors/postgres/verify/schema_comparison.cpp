@@ -35,9 +35,10 @@ LEFT JOIN pg_attrdef d ON adrelid = attrelid AND adnum = attnum, LATERAL (VALUES
     ELSE coalesce(pg_get_expr(adbin, 0), pg_get_expr(typdefaultbin, 0), 'none') END),
   ('collation', coalesce((SELECT collname || CASE WHEN collisdeterministic THEN ''
     ELSE ' (nondeterministic)' END FROM pg_collation WHERE oid = attcollation), 'default')),
-  ('locale', (SELECT concat_ws(' ', collprovider, lower(translate(concat_ws('/', coalesce(
+  ('locale', (SELECT concat_ws(' ', CASE collprovider WHEN 'i' THEN 'ICU' WHEN 'c' THEN 'libc'
+    ELSE 'builtin' END, lower(translate(concat_ws('/', coalesce(
     to_jsonb(c) ->> 'colllocale', to_jsonb(c) ->> 'colliculocale', collcollate),
-    nullif(collctype, collcollate)), '-_', '')),
+    nullif(collctype, collcollate)), '-_', CASE collprovider WHEN 'i' THEN '--' ELSE '' END)),
     to_jsonb(c) ->> 'collicurules') FROM pg_collation c WHERE oid = attcollation AND oid >= 16384)),
   @,
   ('primary key', CASE WHEN EXISTS (SELECT FROM pg_constraint WHERE conrelid = a.attrelid
