@@ -252,10 +252,12 @@ def a_transaction_is_open_during_the_way_back(is_slot_behind=False):
             offset = {"lsn": row, "lsn_proc": row, "txId": transaction, "messageType": "INSERT"}
             offset["ts_usec"] = database.value("select (extract(epoch from now()) * 1e6)::bigint")
             if is_slot_behind:
+                offset["lsn_commit"] = row - 8  # as after a restart of Debezium
                 database.sql("""select pg_drop_replication_slot('shop');
                     select pg_copy_logical_replication_slot('earlier', 'shop')""")
-            stale = [{"lsn": 8, "lsn_proc": 8}] + ([] if is_slot_behind else [{"ts_usec": 1}])
-            for given, status in [(offset | each, 400) for each in stale] + [(offset, 200)]:
+            stale = [{"lsn": 8, "lsn_proc": 8, "lsn_commit": 8}, {"ts_usec": 1},
+                     {"messageType": "COMMIT"}]
+            for given, status in [(offset | each, 400) for each in stale] + [(offset, 200)] * 2:
                 body = {"offsets": [{"partition": {"server": "shop"}, "offset": given}]}
                 assert worker.rest.call("PATCH", "/connectors/shop/offsets", body)[0] == status
             worker.rest.ok("PUT", "/connectors/shop/resume")

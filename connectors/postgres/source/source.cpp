@@ -57,7 +57,7 @@ postgres_source::postgres_source(const sdk::host& host, source_settings settings
         stored_.log ? stored_.log->has_debezium_defaults : !stored_.earlier.has_own_defaults;
     if (!given_) return;
     // While the server is away from the start, that is how far behind we are.
-    metrics_.counts().last_commit_us = given_->committed_us;
+    metrics_.counts().last_commit_us = given_->transaction != 0 ? given_->committed_us : 0;
     confirmed_ = given_->at;
     waiting_signals_ = given_->signals;
 }

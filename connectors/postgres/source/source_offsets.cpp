@@ -66,15 +66,10 @@ delivered_changes delivered_by_debezium(const offset_json& offset) {
                 static_cast<std::uint32_t>(offset["lsn_events_processed"].integer().value_or(1))};
 }
 
-// After the way back, Debezium knows no commit until its first transaction ends; after a restart
-// within it, lsn_commit repeats lsn_proc. That transaction commits after the position that Debezium
-// was given, but its rows may be older.
+// After the way back, Debezium's first transaction commits after the position that it was given,
+// but its rows may be older.
 bool is_next_transaction(const offset_json& offset, const position& own) {
-    const auto kind = offset["messageType"].string();
-    if (!is_within_transaction(offset) && kind != "BEGIN" && kind != "MESSAGE") return false;
-    const auto commit = given_lsn(offset["lsn_commit"]);
-    if (commit.is_set() && commit != given_lsn(offset["lsn_proc"])) return false;
-    return delivered_by_debezium(offset).transaction != 0 &&
+    return is_within_transaction(offset) && delivered_by_debezium(offset).transaction != 0 &&
            offset["ts_usec"].integer().value_or(0) > own.committed_us;
 }
 
@@ -143,6 +138,9 @@ sdk::outcome move_position(const sdk::offsets_request& request, const source_set
     if (!given_lsn(given["lsn"]).is_set())
         return sdk::fatal(
             R"(An offset must be null, or have an "lsn" such as 23803720 or "0/16B3748")");
+    // After the way back, an idle Debezium returns the offset that it was given.
+    const bool is_of_debezium = given_lsn(given["lsn_proc"]).is_set();
+    if (is_of_debezium && stored.log && given.dump() == shown_offset(*stored.log)) return sdk::ok();
     position wanted;
     wanted.snapshot = snapshot_state::complete;
     wanted.distinct_keys = settings.distinct_keys.value_or(true);
@@ -156,12 +154,19 @@ sdk::outcome move_position(const sdk::offsets_request& request, const source_set
             "delete the offsets to take a snapshot");
     }
     wanted.at = resume_lsn(given);
-    const bool follows = stored.log && is_next_transaction(given, *stored.log);
-    const auto bound = bind_to_slot(settings, wanted, follows ? stored.log->at : lsn());
+    const bool is_behind = is_of_debezium && stored.log && wanted.at < stored.log->at;
+    if (is_behind && !is_next_transaction(given, *stored.log))
+        return sdk::fatal(
+            "The offset lies before this source's position, which is unchanged. If Debezium has "
+            "run since, resume it until it has written another transaction, and use that offset");
+    const auto bound = bind_to_slot(settings, wanted, is_behind ? stored.log->at : lsn());
     if (!bound.is_ok()) return bound;
-    if (stored.log && wanted.at != stored.log->at) {
+    if (!stored.log || wanted.at != stored.log->at) {
         wanted.transaction = 0;
-        if (wanted.at < stored.log->at) wanted.committed_us = 0;
+        wanted.committed_us = 0;
+        // The transaction of this offset may have further rows, so it still counts as the next one.
+        if (const auto time = given["ts_usec"].integer(); time && is_of_debezium)
+            wanted.committed_us = std::max<std::int64_t>(*time, 1) - 1;
     }
     request.put(log_partition, offset_of(wanted));
     if (!stored.log) {
