@@ -257,9 +257,15 @@ def a_transaction_is_open_during_the_way_back(is_slot_behind=False):
                     select pg_copy_logical_replication_slot('earlier', 'shop')""")
             stale = [{"lsn": 8, "lsn_proc": 8, "lsn_commit": 8}, {"ts_usec": 1},
                      {"messageType": "COMMIT"}]
-            for given, status in [(offset | each, 400) for each in stale] + [(offset, 200)] * 2:
+            for given, status in [*((offset | each, 400) for each in stale),
+                                  *((offset | {"messageType": each}, 200)
+                                    for each in ("BEGIN", "MESSAGE", "INSERT", "INSERT"))]:
                 body = {"offsets": [{"partition": {"server": "shop"}, "offset": given}]}
                 assert worker.rest.call("PATCH", "/connectors/shop/offsets", body)[0] == status
+            earlier = {"partition": {"server": "shop"},
+                       "offset": offset | {"lsn": row - 8, "lsn_proc": row - 8}}
+            assert worker.rest.call("PATCH", "/connectors/shop/offsets",
+                                    {"offsets": [earlier]})[0] == 400
             worker.rest.ok("PUT", "/connectors/shop/resume")
             await_equal(lambda: changes(broker.address, "shop"), [("c", 2), ("c", 3)])
 

@@ -1,6 +1,7 @@
 // Shows and changes the WAL position in Debezium's form: {"server": PREFIX} with {"lsn": NUMBER}.
 // The other stored partitions stay hidden; they hold the salt of hashed keys, among other things.
 #include <algorithm>
+#include <tuple>
 
 #include "base/json/value.hpp"
 #include "connect/sdk/host_settings.hpp"
@@ -19,6 +20,11 @@ lsn given_lsn(const offset_json& value) {
 // Debezium's lsn is that of its last event, which may precede the last commit.
 lsn resume_lsn(const offset_json& offset) {
     return std::max(given_lsn(offset["lsn"]), given_lsn(offset["lsn_commit"]));
+}
+
+// Only Debezium writes lsn_proc, once it has streamed a change.
+bool is_streamed(const offset_json& offset) {
+    return given_lsn(offset["lsn_proc"]).is_set();
 }
 
 // The stream repeats the transaction of a row's offset, also if keepalives move the position first.
@@ -49,7 +55,7 @@ bool is_within_snapshot(const offset_json& offset) {
     return offset["snapshot"].is_true() || offset["snapshot"].string() == "INITIAL";
 }
 
-// Only Debezium's offsets have lsn_proc. Its rows of a snapshot belong to no streamed transaction.
+// Debezium's rows of a snapshot belong to no streamed transaction.
 delivered_changes delivered_by_debezium(const offset_json& offset) {
     const auto processed = given_lsn(offset["lsn_proc"]);
     if (!processed.is_set() || !offset["snapshot"].is_null()) return {};
@@ -69,8 +75,35 @@ delivered_changes delivered_by_debezium(const offset_json& offset) {
 // After the way back, Debezium's first transaction commits after the position that it was given,
 // but its rows may be older.
 bool is_next_transaction(const offset_json& offset, const position& own) {
-    return is_within_transaction(offset) && delivered_by_debezium(offset).transaction != 0 &&
+    const auto delivered = delivered_by_debezium(offset);
+    // A message outside a transaction cannot lie before that position.
+    const auto kind = offset["messageType"].string();
+    const bool is_open = is_within_transaction(offset) || kind == "BEGIN" || kind == "MESSAGE";
+    if (!is_open || delivered.transaction == 0) return false;
+    return delivered.transaction == own.delivered.transaction ||
            offset["ts_usec"].integer().value_or(0) > own.committed_us;
+}
+
+bool has_same_history(const position& own, const server_facts& server) {
+    const bool is_other_system =
+        own.system_id != 0 && server.system_id != 0 && own.system_id != server.system_id;
+    return !is_other_system && (own.timeline == 0 || own.timeline == server.timeline);
+}
+
+// Where the source continues for an offset that Debezium wrote while streaming. Nothing if that
+// would repeat changes, or if the two positions cannot be compared.
+std::optional<lsn> position_after(const offset_json& offset, const position& own,
+                                  const slot_facts& slot, const server_facts& server) {
+    const auto given = delivered_by_debezium(offset);
+    const auto& known = own.delivered;
+    if (given.transaction != 0 && given.transaction == known.transaction &&
+        std::tie(given.last, given.count_at_last) < std::tie(known.last, known.count_at_last))
+        return std::nullopt;
+    const auto at = resume_lsn(offset);
+    if (at >= own.at) return at;
+    // The slot keeps the WAL of each transaction that it has yet to send.
+    if (at < slot.restart || !is_next_transaction(offset, own)) return std::nullopt;
+    return has_same_history(own, server) ? std::optional(own.at) : std::nullopt;
 }
 
 // The claim lets the next task replace the slot for its snapshot. The memory of column rules stays,
@@ -98,9 +131,9 @@ void reset_position(const sdk::offsets_request& request, const stored_position& 
     request.put(claim_partition, offset_of(*claim));
 }
 
-// Checks that the slot can stream from the position, and binds the position to this server.
-// The position is raised to `least`, unless it is too old for a transaction that is still to come.
-sdk::outcome bind_to_slot(const source_settings& settings, position& wanted, lsn least) {
+// Sets the position to the offset if the slot can stream from there, and binds it to this server.
+sdk::outcome bind_to_slot(const source_settings& settings, const offset_json& offset,
+                          const std::optional<position>& own, position& wanted) {
     const auto failed = [](const database_error& error) {
         return sdk::retry("Cannot compare the offset with the replication slot: " + error.text);
     };
@@ -116,7 +149,13 @@ sdk::outcome bind_to_slot(const source_settings& settings, position& wanted, lsn
         ". The position is unchanged; to read the tables again, delete the offsets";
     if (!*slot || (*slot)->wal_status == "lost")
         return sdk::fatal(name + " is missing or lost" + remedy);
-    if (wanted.at >= (*slot)->restart) wanted.at = std::max(wanted.at, least);
+    const auto at = own && is_streamed(offset) ? position_after(offset, *own, **slot, *server)
+                                               : resume_lsn(offset);
+    if (!at)
+        return sdk::fatal(
+            "The offset lies before this source's position, which is unchanged. If Debezium has "
+            "run since, resume it until it has written a later transaction, and use that offset");
+    wanted.at = *at;
     if (wanted.at < (*slot)->confirmed_flush) {
         return sdk::fatal(name + " has no changes before lsn " + text((*slot)->confirmed_flush) +
                           remedy);
@@ -139,8 +178,8 @@ sdk::outcome move_position(const sdk::offsets_request& request, const source_set
         return sdk::fatal(
             R"(An offset must be null, or have an "lsn" such as 23803720 or "0/16B3748")");
     // After the way back, an idle Debezium returns the offset that it was given.
-    const bool is_of_debezium = given_lsn(given["lsn_proc"]).is_set();
-    if (is_of_debezium && stored.log && given.dump() == shown_offset(*stored.log)) return sdk::ok();
+    if (is_streamed(given) && stored.log && given.dump() == shown_offset(*stored.log))
+        return sdk::ok();
     position wanted;
     wanted.snapshot = snapshot_state::complete;
     wanted.distinct_keys = settings.distinct_keys.value_or(true);
@@ -153,20 +192,11 @@ sdk::outcome move_position(const sdk::offsets_request& request, const source_set
             "The offset belongs to an unfinished snapshot, which this source cannot continue; "
             "delete the offsets to take a snapshot");
     }
-    wanted.at = resume_lsn(given);
-    const bool is_behind = is_of_debezium && stored.log && wanted.at < stored.log->at;
-    if (is_behind && !is_next_transaction(given, *stored.log))
-        return sdk::fatal(
-            "The offset lies before this source's position, which is unchanged. If Debezium has "
-            "run since, resume it until it has written another transaction, and use that offset");
-    const auto bound = bind_to_slot(settings, wanted, is_behind ? stored.log->at : lsn());
-    if (!bound.is_ok()) return bound;
+    if (auto bound = bind_to_slot(settings, given, stored.log, wanted); !bound.is_ok())
+        return bound;
     if (!stored.log || wanted.at != stored.log->at) {
         wanted.transaction = 0;
-        wanted.committed_us = 0;
-        // The transaction of this offset may have further rows, so it still counts as the next one.
-        if (const auto time = given["ts_usec"].integer(); time && is_of_debezium)
-            wanted.committed_us = std::max<std::int64_t>(*time, 1) - 1;
+        wanted.committed_us = is_streamed(given) ? given["ts_usec"].integer().value_or(0) : 0;
     }
     request.put(log_partition, offset_of(wanted));
     if (!stored.log) {
