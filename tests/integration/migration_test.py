@@ -244,6 +244,7 @@ def a_transaction_is_open_during_the_way_back(is_slot_behind=False):
                      SECONDS, "the slot")
             worker.rest.ok("PUT", "/connectors/shop/stop")
             wait_for(lambda: not database.value("select active" + of_slot), SECONDS, "the stop")
+            position = worker.rest.get("/connectors/shop/offsets")["offsets"][0]["offset"]["lsn"]
             held.execute("insert into t values (3); commit")
             row = lsn(database.value("""select min(lsn) from pg_logical_slot_peek_binary_changes(
                 'shop', null, null, 'proto_version', '1', 'publication_names', 'p')
@@ -262,10 +263,13 @@ def a_transaction_is_open_during_the_way_back(is_slot_behind=False):
                                     for each in ("BEGIN", "MESSAGE", "INSERT", "INSERT"))]:
                 body = {"offsets": [{"partition": {"server": "shop"}, "offset": given}]}
                 assert worker.rest.call("PATCH", "/connectors/shop/offsets", body)[0] == status
-            earlier = {"partition": {"server": "shop"},
-                       "offset": offset | {"lsn": row - 8, "lsn_proc": row - 8}}
-            assert worker.rest.call("PATCH", "/connectors/shop/offsets",
-                                    {"offsets": [earlier]})[0] == 400
+                shown = worker.rest.get("/connectors/shop/offsets")["offsets"][0]["offset"]
+                assert (shown == given) == (status == 200), (shown, given)
+            # The end of the transaction before, which would undo the skip.
+            before = {"lsn": position, "lsn_proc": position, "ts_usec": 1, "messageType": "COMMIT"}
+            for given in (before, offset | {"lsn": row - 8, "lsn_proc": row - 8}):
+                body = {"offsets": [{"partition": {"server": "shop"}, "offset": given}]}
+                assert worker.rest.call("PATCH", "/connectors/shop/offsets", body)[0] == 400
             worker.rest.ok("PUT", "/connectors/shop/resume")
             await_equal(lambda: changes(broker.address, "shop"), [("c", 2), ("c", 3)])
 

@@ -22,14 +22,19 @@ lsn resume_lsn(const offset_json& offset) {
     return std::max(given_lsn(offset["lsn"]), given_lsn(offset["lsn_commit"]));
 }
 
+std::int64_t commit_time_of(const offset_json& offset) {
+    return offset["ts_usec"].integer().value_or(0);
+}
+
 // Only Debezium writes lsn_proc, once it has streamed a change.
 bool is_streamed(const offset_json& offset) {
     return given_lsn(offset["lsn_proc"]).is_set();
 }
 
-// The stream repeats the transaction of a row's offset, also if keepalives move the position first.
+// The stream repeats the transaction of such an offset, also if keepalives move the position first.
 bool is_within_transaction(const offset_json& offset) {
     const auto kind = offset["messageType"].string();
+    if (kind == "BEGIN" || kind == "MESSAGE") return !offset["txId"].is_null();
     return kind == "INSERT" || kind == "UPDATE" || kind == "DELETE" || kind == "TRUNCATE";
 }
 
@@ -76,18 +81,17 @@ delivered_changes delivered_by_debezium(const offset_json& offset) {
 // but its rows may be older.
 bool is_next_transaction(const offset_json& offset, const position& own) {
     const auto delivered = delivered_by_debezium(offset);
-    // A message outside a transaction cannot lie before that position.
-    const auto kind = offset["messageType"].string();
-    const bool is_open = is_within_transaction(offset) || kind == "BEGIN" || kind == "MESSAGE";
-    if (!is_open || delivered.transaction == 0) return false;
+    if (!is_within_transaction(offset) || delivered.transaction == 0) return false;
     return delivered.transaction == own.delivered.transaction ||
-           offset["ts_usec"].integer().value_or(0) > own.committed_us;
+           commit_time_of(offset) > own.committed_us;
 }
 
 bool has_same_history(const position& own, const server_facts& server) {
-    const bool is_other_system =
-        own.system_id != 0 && server.system_id != 0 && own.system_id != server.system_id;
-    return !is_other_system && (own.timeline == 0 || own.timeline == server.timeline);
+    const auto may_be_same = [](auto one, auto other) {
+        return one == 0 || other == 0 || one == other;
+    };
+    return may_be_same(own.system_id, server.system_id) &&
+           may_be_same(own.timeline, server.timeline);
 }
 
 // Where the source continues for an offset that Debezium wrote while streaming. Nothing if that
@@ -100,6 +104,10 @@ std::optional<lsn> position_after(const offset_json& offset, const position& own
         std::tie(given.last, given.count_at_last) < std::tie(known.last, known.count_at_last))
         return std::nullopt;
     const auto at = resume_lsn(offset);
+    const auto pending = offset_json::parse(known.offset).value_or(offset_json());
+    if (at == own.at && given.transaction != known.transaction &&
+        commit_time_of(offset) < commit_time_of(pending))
+        return std::nullopt;
     if (at >= own.at) return at;
     // The slot keeps the WAL of each transaction that it has yet to send.
     if (at < slot.restart || !is_next_transaction(offset, own)) return std::nullopt;
@@ -153,8 +161,9 @@ sdk::outcome bind_to_slot(const source_settings& settings, const offset_json& of
                                                : resume_lsn(offset);
     if (!at)
         return sdk::fatal(
-            "The offset lies before this source's position, which is unchanged. If Debezium has "
-            "run since, resume it until it has written a later transaction, and use that offset");
+            "The offset lies before this source's position, lsn " + text(own->at) +
+            ", which is unchanged. If Debezium has run since, resume it until it has written a "
+            "later transaction. For another server, give an offset with only an lsn");
     wanted.at = *at;
     if (wanted.at < (*slot)->confirmed_flush) {
         return sdk::fatal(name + " has no changes before lsn " + text((*slot)->confirmed_flush) +
@@ -196,7 +205,7 @@ sdk::outcome move_position(const sdk::offsets_request& request, const source_set
         return bound;
     if (!stored.log || wanted.at != stored.log->at) {
         wanted.transaction = 0;
-        wanted.committed_us = is_streamed(given) ? given["ts_usec"].integer().value_or(0) : 0;
+        wanted.committed_us = is_streamed(given) ? commit_time_of(given) : 0;
     }
     request.put(log_partition, offset_of(wanted));
     if (!stored.log) {
