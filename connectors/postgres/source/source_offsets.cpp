@@ -53,11 +53,19 @@ std::string shown_offset(const position& at) {
     return out.dump();
 }
 
+bool ends_snapshot(const offset_json& offset) {
+    return offset["snapshot_completed"].is_true() || offset["last_snapshot_record"].is_true();
+}
+
 // Debezium 2 writes "snapshot": true, and Debezium 3 the kind of the snapshot.
 bool is_within_snapshot(const offset_json& offset) {
-    if (offset["snapshot_completed"].is_true() || offset["last_snapshot_record"].is_true())
-        return false;
-    return offset["snapshot"].is_true() || offset["snapshot"].string() == "INITIAL";
+    return !ends_snapshot(offset) &&
+           (offset["snapshot"].is_true() || offset["snapshot"].string() == "INITIAL");
+}
+
+bool is_within_signalled_snapshot(const offset_json& offset) {
+    return !offset["incremental_snapshot_collections"].is_null() ||
+           (!ends_snapshot(offset) && offset["snapshot"].string() == "BLOCKING");
 }
 
 // Debezium's rows of a snapshot belong to no streamed transaction.
@@ -179,8 +187,8 @@ sdk::outcome bind_to_slot(const source_settings& settings, const offset_json& of
     return sdk::ok();
 }
 
-sdk::outcome move_position(const sdk::offsets_request& request, const source_settings& settings,
-                           const stored_position& stored) {
+sdk::outcome move_position(const sdk::host& host, const sdk::offsets_request& request,
+                           const source_settings& settings, const stored_position& stored) {
     const auto given =
         offset_json::parse(sdk::view(request.wanted()[0].offset)).value_or(offset_json());
     if (!given_lsn(given["lsn"]).is_set())
@@ -201,6 +209,15 @@ sdk::outcome move_position(const sdk::offsets_request& request, const source_set
             "The offset belongs to an unfinished snapshot, which this source cannot continue; "
             "delete the offsets to take a snapshot");
     }
+    if (is_within_signalled_snapshot(given)) {
+        // Only a source that has a position can leave the work to Debezium without a new import.
+        if (stored.log)
+            return sdk::fatal(
+                "Debezium has not finished a snapshot that a signal started. Resume it until it "
+                "has; or give only the offset's members lsn*, txId, ts_usec and messageType, and "
+                "send the signal again");
+        host.warn("Debezium has not finished a snapshot that a signal started; send it again");
+    }
     if (auto bound = bind_to_slot(settings, given, stored.log, wanted); !bound.is_ok())
         return bound;
     if (!stored.log || wanted.at != stored.log->at) {
@@ -219,7 +236,7 @@ sdk::outcome move_position(const sdk::offsets_request& request, const source_set
 
 }  // namespace
 
-sdk::outcome postgres_source::serve_offsets(const sdk::host&, const sdk::settings& given,
+sdk::outcome postgres_source::serve_offsets(const sdk::host& host, const sdk::settings& given,
                                             const sdk::offsets_request& request) {
     const auto settings = read_settings(given, [](std::string_view, const std::string&) {});
     const auto partition = offset_json::object({{"server", settings.events.prefix}}).dump();
@@ -238,7 +255,7 @@ sdk::outcome postgres_source::serve_offsets(const sdk::host&, const sdk::setting
     if (resets) {
         reset_position(request, stored, given.has(sdk::reset_setting));
     } else if (!is_shown) {
-        return move_position(request, settings, stored);
+        return move_position(host, request, settings, stored);
     } else if (stored.log) {
         request.put(partition, shown_offset(*stored.log));
     }
