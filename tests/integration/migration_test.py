@@ -257,7 +257,10 @@ def a_transaction_is_open_during_the_way_back(is_slot_behind=False):
                 database.sql("""select pg_drop_replication_slot('shop');
                     select pg_copy_logical_replication_slot('earlier', 'shop')""")
             stale = [{"lsn": 8, "lsn_proc": 8, "lsn_commit": 8}, {"ts_usec": 1},
-                     {"messageType": "COMMIT"}, {"incremental_snapshot_collections": "[{}]"}]
+                     {"messageType": "COMMIT"}, {"incremental_snapshot_collections": "[{}]"},
+                     {"snapshot": "BLOCKING", "snapshot_completed": False}]
+            if is_slot_behind:
+                offset |= {"snapshot": "BLOCKING", "snapshot_completed": True}
             for given, status in [*((offset | each, 400) for each in stale),
                                   *((offset | {"messageType": each}, 200)
                                     for each in ("BEGIN", "MESSAGE", "INSERT", "INSERT"))]:

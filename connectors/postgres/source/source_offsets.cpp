@@ -68,10 +68,13 @@ bool is_within_signalled_snapshot(const offset_json& offset) {
            (!ends_snapshot(offset) && offset["snapshot"].string() == "BLOCKING");
 }
 
-// Debezium's rows of a snapshot belong to no streamed transaction.
+// Debezium's first snapshot belongs to no streamed transaction. Later ones keep the stream's
+// offset.
 delivered_changes delivered_by_debezium(const offset_json& offset) {
     const auto processed = given_lsn(offset["lsn_proc"]);
-    if (!processed.is_set() || !offset["snapshot"].is_null()) return {};
+    const auto& snapshot = offset["snapshot"];
+    const bool is_later = snapshot.string() == "BLOCKING" || snapshot.string() == "INCREMENTAL";
+    if (!processed.is_set() || (!snapshot.is_null() && !is_later)) return {};
     const auto transaction = static_cast<std::uint32_t>(offset["txId"].integer().value_or(0));
     const auto last = given_lsn(offset["lsn"]);
     // These two kinds may not advance lsn_proc, and a later row may have the same LSN.
@@ -171,7 +174,7 @@ sdk::outcome bind_to_slot(const source_settings& settings, const offset_json& of
         return sdk::fatal(
             "The offset lies before this source's position, lsn " + text(own->at) +
             ", which is unchanged. If Debezium has run since, resume it until it has written a "
-            "later transaction. For another server, give an offset with only an lsn");
+            "later transaction. If the server was replaced or restored, delete the offsets");
     wanted.at = *at;
     if (wanted.at < (*slot)->confirmed_flush) {
         return sdk::fatal(name + " has no changes before lsn " + text((*slot)->confirmed_flush) +
@@ -210,12 +213,11 @@ sdk::outcome move_position(const sdk::host& host, const sdk::offsets_request& re
             "delete the offsets to take a snapshot");
     }
     if (is_within_signalled_snapshot(given)) {
-        // Only a source that has a position can leave the work to Debezium without a new import.
+        // A first takeover is not refused, because the import has a note about this.
         if (stored.log)
             return sdk::fatal(
-                "Debezium has not finished a snapshot that a signal started. Resume it until it "
-                "has; or give only the offset's members lsn*, txId, ts_usec and messageType, and "
-                "send the signal again");
+                "Debezium has not finished a snapshot that a signal started. Give the offset "
+                "without its members for snapshots, and then send the signal again");
         host.warn("Debezium has not finished a snapshot that a signal started; send it again");
     }
     if (auto bound = bind_to_slot(settings, given, stored.log, wanted); !bound.is_ok())
