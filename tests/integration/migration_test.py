@@ -224,6 +224,26 @@ def a_message_shares_its_lsn_with_the_next_row():
                 assert values(broker.address, name + ".message") == []
 
 
+def debezium_stopped_in_a_signalled_snapshot():
+    """A chunk is written before the row whose offset it has; a blocking snapshot follows it."""
+    with Postgres() as database, Node() as broker:
+        database.sql("create table t (id int primary key); create publication p for table t")
+        for slot in ("incremental", "blocking"):
+            database.sql(f"select pg_create_logical_replication_slot('{slot}', 'pgoutput')")
+        (transaction,), *_ = database.sql("insert into t values (1), (2), (3) "
+                                          "returning txid_current()")
+        at = lsn(database.value("""select lsn from pg_logical_slot_peek_binary_changes(
+            'blocking', null, null, 'proto_version', '1', 'publication_names', 'p')
+            where get_byte(data, 0) = ascii('I') order by lsn offset 1 limit 1"""))
+        body = "".join(capture(database, name, at, lsn_proc=at, txId=transaction,
+                               messageType="INSERT", snapshot=name.upper())
+                       for name in ("incremental", "blocking"))
+        with Worker(body, broker.address) as worker:
+            await_equal(lambda: changes(broker.address, "incremental"), [("c", 2), ("c", 3)])
+            await_equal(lambda: changes(broker.address, "blocking"), [("c", 3)])
+            worker.await_log("has not finished a snapshot that a signal started")
+
+
 def a_transaction_is_open_during_the_way_back(is_slot_behind=False):
     """Debezium's first rows are then older than the position at which it began."""
     with Postgres() as database, Node() as broker:
@@ -441,4 +461,4 @@ if __name__ == "__main__":
                    other_keys_behind_a_definition, keys_that_no_sample_can_compare,
                    a_message_shares_its_lsn_with_the_next_row,
                    a_transaction_is_open_during_the_way_back, the_slot_is_behind_after_the_way_back,
-                   debezium_under_load])
+                   debezium_stopped_in_a_signalled_snapshot, debezium_under_load])

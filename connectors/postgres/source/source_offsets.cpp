@@ -69,23 +69,24 @@ bool is_within_signalled_snapshot(const offset_json& offset) {
 }
 
 // Debezium's first snapshot belongs to no streamed transaction. Later ones keep the stream's
-// offset.
+// offset. A chunk of an incremental snapshot precedes the event whose offset it has.
 delivered_changes delivered_by_debezium(const offset_json& offset) {
-    const auto processed = given_lsn(offset["lsn_proc"]);
     const auto& snapshot = offset["snapshot"];
-    const bool is_later = snapshot.string() == "BLOCKING" || snapshot.string() == "INCREMENTAL";
-    if (!processed.is_set() || (!snapshot.is_null() && !is_later)) return {};
+    const bool is_chunk = snapshot.string() == "INCREMENTAL";
+    if (!is_streamed(offset)) return {};
+    if (!snapshot.is_null() && !is_chunk && snapshot.string() != "BLOCKING") return {};
     const auto transaction = static_cast<std::uint32_t>(offset["txId"].integer().value_or(0));
     const auto last = given_lsn(offset["lsn"]);
     // These two kinds may not advance lsn_proc, and a later row may have the same LSN.
     if (offset["messageType"].string() == "BEGIN") return {.transaction = transaction, .last = {}};
     if (offset["messageType"].string() == "MESSAGE")
-        return {.transaction = transaction, .last = last};
-    if (processed != last) return {};
+        return is_chunk ? delivered_changes() : delivered_changes{transaction, last};
+    if (given_lsn(offset["lsn_proc"]) != last) return {};
+    const auto count =
+        static_cast<std::uint32_t>(offset["lsn_events_processed"].integer().value_or(1));
     return {.transaction = transaction,
             .last = last,
-            .count_at_last =
-                static_cast<std::uint32_t>(offset["lsn_events_processed"].integer().value_or(1))};
+            .count_at_last = is_chunk && count > 0 ? count - 1 : count};
 }
 
 // After the way back, Debezium's first transaction commits after the position that it was given,
@@ -213,11 +214,12 @@ sdk::outcome move_position(const sdk::host& host, const sdk::offsets_request& re
             "delete the offsets to take a snapshot");
     }
     if (is_within_signalled_snapshot(given)) {
-        // A first takeover is not refused, because the import has a note about this.
+        // A refusal would prevent a first start, where the user may have no offset to edit.
         if (stored.log)
             return sdk::fatal(
-                "Debezium has not finished a snapshot that a signal started. Give the offset "
-                "without its members for snapshots, and then send the signal again");
+                "Debezium has not finished a snapshot that a signal started. In the offset, remove "
+                "incremental_snapshot_* and set snapshot_completed to true. Then send the signal "
+                "again");
         host.warn("Debezium has not finished a snapshot that a signal started; send it again");
     }
     if (auto bound = bind_to_slot(settings, given, stored.log, wanted); !bound.is_ok())
