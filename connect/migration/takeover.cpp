@@ -1,5 +1,6 @@
 #include "connect/migration/takeover.hpp"
 
+#include "base/text/ascii.hpp"
 #include "connect/configs/connector_classes.hpp"
 
 namespace weir::connect::migration {
@@ -36,8 +37,14 @@ bool check_snapshots(section& source, const json& offset) {
                        "again, or drop its slot so that Weir reads all tables");
         return false;
     }
-    if (!offset["incremental_snapshot_collections"].is_null() ||
-        (!is_complete && kind == "BLOCKING")) {
+    const bool is_incremental = !offset["incremental_snapshot_collections"].is_null();
+    if (is_incremental && base::equals_ignoring_case(source.value("read.only"), "true")) {
+        source.comment(error_label, start_key,
+                       "with read.only, an offset within an incremental snapshot does not say "
+                       "whether its change was written. Let the snapshot finish and import again");
+        return false;
+    }
+    if (is_incremental || (!is_complete && kind == "BLOCKING")) {
         source.comment(note_label, start_key,
                        "a snapshot that a signal started is unfinished; send the signal again "
                        "when Weir runs");

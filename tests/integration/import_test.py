@@ -165,12 +165,14 @@ def running_connect():
     current = {"partition": {"server": "library"}, "offset": {"lsn": 2**60 + 1}}
     offsets = {"a%2F%20b": [{"partition": {"server": "earlier"}, "offset": {"lsn": 1}}, current],
                "paused": [current], "decoderbufs": [current], "empty": [],
-               "loading": [{**current, "offset": {"lsn": 5, "snapshot": True}}]}
+               "loading": [{**current, "offset": {"lsn": 5, "snapshot": True}}],
+               "chunk": [{**current, "offset": {"lsn": 5, "incremental_snapshot_collections": ""}}]}
     listing = {name: {"info": {"name": name, "config": {**SHOP, "slot.name": f"s{index}"}},
                       "status": {"connector": {"state": "RUNNING"}}}
                for index, name in enumerate(("a/ b", "old", *list(offsets)[1:]))}
     listing["a/ b"]["info"]["config"] |= names.steps(a=(names.UNWRAP, {"drop.tombstones": "true"}))
     listing["paused"]["status"]["connector"]["state"] = "PAUSED"
+    listing["chunk"]["info"]["config"]["read.only"] = "true"
     del listing["decoderbufs"]["info"]["config"]["plugin.name"]
 
     def answer(request):
@@ -193,7 +195,8 @@ def running_connect():
     assert list(tables["source"]) == ["a/ b"], text
     assert json.loads(tables["source"]["a/ b"]["start_offsets"]) == [current]
     assert tables["source"]["a/ b"]["smt"][0]["delete.tombstone.handling.mode"] == "tombstone"
-    for each in ("is not stopped", "is paused", "# error: plugin.name", "first snapshot", "3.5"):
+    for each in ("is not stopped", "is paused", "# error: plugin.name", "first snapshot", "3.5",
+                 "# error: start_offsets: with read.only"):
         assert each in text, (each, text)
     one = url.replace("//", "//ann:planted@") + "connectors/a%2F%20b/config"
     assert run_import(one, *trust)[1] == tables

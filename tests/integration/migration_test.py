@@ -238,7 +238,9 @@ def debezium_stopped_in_a_signalled_snapshot():
         body = "".join(capture(database, name, at, lsn_proc=at, txId=transaction,
                                messageType="INSERT", snapshot=name.upper())
                        for name in ("incremental", "blocking"))
-        with Worker(body, broker.address) as worker:
+        body += capture(database, "unknown", at, incremental_snapshot_collections="[{}]")
+        with Worker(body + '"read.only" = true\n', broker.address) as worker:
+            worker.rest.await_trace("unknown", "does not say whether its change was written")
             await_equal(lambda: changes(broker.address, "incremental"), [("c", 2), ("c", 3)])
             await_equal(lambda: changes(broker.address, "blocking"), [("c", 3)])
             worker.await_log("has not finished a snapshot that a signal started")

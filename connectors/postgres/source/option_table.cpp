@@ -518,8 +518,9 @@ constexpr option rows[] = {
      .text = "each chunk is read with the table's current columns"},
     {.name = "read.only",
      .type = boolean,
-     .accepted = true,
-     .text = "Weir never writes to the signal table, but writes watermarks to the WAL"},
+     .text =
+         "Set if Debezium had it, so that a takeover within an incremental snapshot is refused. "
+         "Weir never writes to the signal table."},
     {.name = "custom.metric.tags",
      .accepted = true,
      .text = "metrics have the labels connector and task"},

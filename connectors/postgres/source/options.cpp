@@ -432,6 +432,7 @@ class settings_reader {
         out_.key_steps = from_.text(sdk::key_steps_setting);
         out_.has_numeric_keys = from_.has(sdk::key_decimals_setting);
         out_.takes_over = from_.has(sdk::key_takeover_setting);
+        out_.was_read_only = from_.has("read.only") && from_.boolean("read.only");
         to.avro_values = from_.boolean(sdk::avro_values_setting);
         if (to.avro_values && to.toast == toast_policy::omit)
             wrong("toast",

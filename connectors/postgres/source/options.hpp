@@ -82,6 +82,7 @@ struct source_settings {
     std::string key_steps;              // see sdk::key_steps_setting
     bool has_numeric_keys = false;      // decimals are JSON numbers there
     bool takes_over = false;            // start_offsets is set
+    bool was_read_only = false;         // Debezium's read.only
     std::optional<bool> distinct_keys;  // columns.distinct_keys; none: as the position has it
     slot_settings slot;
     publication_settings publication;

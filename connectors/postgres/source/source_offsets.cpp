@@ -80,7 +80,7 @@ delivered_changes delivered_by_debezium(const offset_json& offset) {
     // These two kinds may not advance lsn_proc, and a later row may have the same LSN.
     if (offset["messageType"].string() == "BEGIN") return {.transaction = transaction, .last = {}};
     if (offset["messageType"].string() == "MESSAGE")
-        return is_chunk ? delivered_changes() : delivered_changes{transaction, last};
+        return {.transaction = transaction, .last = last};
     if (given_lsn(offset["lsn_proc"]) != last) return {};
     const auto count =
         static_cast<std::uint32_t>(offset["lsn_events_processed"].integer().value_or(1));
@@ -191,6 +191,26 @@ sdk::outcome bind_to_slot(const source_settings& settings, const offset_json& of
     return sdk::ok();
 }
 
+sdk::outcome check_snapshots(const source_settings& settings, const offset_json& offset,
+                             const std::optional<position>& own) {
+    if (is_within_snapshot(offset) && (!own || own->snapshot != snapshot_state::running))
+        return sdk::fatal(
+            "The offset belongs to an unfinished snapshot, which this source cannot continue; "
+            "delete the offsets to take a snapshot");
+    // Any change may then trigger a chunk, which Debezium writes before or after that change.
+    if (settings.was_read_only && !offset["incremental_snapshot_collections"].is_null())
+        return sdk::fatal(
+            "With read.only, an offset within an incremental snapshot does not say whether its "
+            "change was written. Resume Debezium until the snapshot has finished");
+    // A first start only warns, because the user may have no offset to edit.
+    if (own && is_within_signalled_snapshot(offset))
+        return sdk::fatal(
+            "Debezium has not finished a snapshot that a signal started. In the offset, remove "
+            "incremental_snapshot_* and set snapshot_completed to true. Then send the signal "
+            "again");
+    return sdk::ok();
+}
+
 sdk::outcome move_position(const sdk::host& host, const sdk::offsets_request& request,
                            const source_settings& settings, const stored_position& stored) {
     const auto given =
@@ -208,22 +228,11 @@ sdk::outcome move_position(const sdk::host& host, const sdk::offsets_request& re
     if (stored.log) wanted = *stored.log;
     wanted.delivered = delivered_by_debezium(given);
     wanted.delivered.offset = given.dump();
-    if (is_within_snapshot(given) && wanted.snapshot != snapshot_state::running) {
-        return sdk::fatal(
-            "The offset belongs to an unfinished snapshot, which this source cannot continue; "
-            "delete the offsets to take a snapshot");
-    }
-    if (is_within_signalled_snapshot(given)) {
-        // A refusal would prevent a first start, where the user may have no offset to edit.
-        if (stored.log)
-            return sdk::fatal(
-                "Debezium has not finished a snapshot that a signal started. In the offset, remove "
-                "incremental_snapshot_* and set snapshot_completed to true. Then send the signal "
-                "again");
-        host.warn("Debezium has not finished a snapshot that a signal started; send it again");
-    }
+    if (auto usable = check_snapshots(settings, given, stored.log); !usable.is_ok()) return usable;
     if (auto bound = bind_to_slot(settings, given, stored.log, wanted); !bound.is_ok())
         return bound;
+    if (is_within_signalled_snapshot(given))
+        host.warn("Debezium has not finished a snapshot that a signal started; send it again");
     if (!stored.log || wanted.at != stored.log->at) {
         wanted.transaction = 0;
         wanted.committed_us = is_streamed(given) ? commit_time_of(given) : 0;
