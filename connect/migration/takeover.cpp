@@ -37,11 +37,13 @@ bool check_snapshots(section& source, const json& offset) {
                        "again, or drop its slot so that Weir reads all tables");
         return false;
     }
-    const bool is_incremental = !offset["incremental_snapshot_collections"].is_null();
+    const bool is_incremental = !offset["incremental_snapshot_collections"].is_null() ||
+                                (!is_complete && kind == "INCREMENTAL");
     if (is_incremental && base::equals_ignoring_case(source.value("read.only"), "true")) {
         source.comment(error_label, start_key,
-                       "with read.only, an offset within an incremental snapshot does not say "
-                       "whether its change was written. Let the snapshot finish and import again");
+                       "with read.only, an offset within an incremental snapshot may not say "
+                       "whether its change was written. Import again when Debezium has finished "
+                       "the snapshot and written a later change");
         return false;
     }
     if (is_incremental || (!is_complete && kind == "BLOCKING")) {

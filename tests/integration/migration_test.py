@@ -239,8 +239,10 @@ def debezium_stopped_in_a_signalled_snapshot():
                                messageType="INSERT", snapshot=name.upper())
                        for name in ("incremental", "blocking"))
         body += capture(database, "unknown", at, incremental_snapshot_collections="[{}]")
+        body += '"read.only" = true\n' + capture(database, "again", at, snapshot="INCREMENTAL")
         with Worker(body + '"read.only" = true\n', broker.address) as worker:
-            worker.rest.await_trace("unknown", "does not say whether its change was written")
+            for name in ("unknown", "again"):
+                worker.rest.await_trace(name, "may not say whether its change was written")
             await_equal(lambda: changes(broker.address, "incremental"), [("c", 2), ("c", 3)])
             await_equal(lambda: changes(broker.address, "blocking"), [("c", 3)])
             worker.await_log("has not finished a snapshot that a signal started")

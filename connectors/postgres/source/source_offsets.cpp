@@ -63,8 +63,14 @@ bool is_within_snapshot(const offset_json& offset) {
            (offset["snapshot"].is_true() || offset["snapshot"].string() == "INITIAL");
 }
 
-bool is_within_signalled_snapshot(const offset_json& offset) {
+// After a restart of Debezium, its offsets lack the collections until the next chunk.
+bool is_within_incremental_snapshot(const offset_json& offset) {
     return !offset["incremental_snapshot_collections"].is_null() ||
+           (!ends_snapshot(offset) && offset["snapshot"].string() == "INCREMENTAL");
+}
+
+bool is_within_signalled_snapshot(const offset_json& offset) {
+    return is_within_incremental_snapshot(offset) ||
            (!ends_snapshot(offset) && offset["snapshot"].string() == "BLOCKING");
 }
 
@@ -198,10 +204,10 @@ sdk::outcome check_snapshots(const source_settings& settings, const offset_json&
             "The offset belongs to an unfinished snapshot, which this source cannot continue; "
             "delete the offsets to take a snapshot");
     // Any change may then trigger a chunk, which Debezium writes before or after that change.
-    if (settings.was_read_only && !offset["incremental_snapshot_collections"].is_null())
+    if (settings.was_read_only && is_within_incremental_snapshot(offset))
         return sdk::fatal(
-            "With read.only, an offset within an incremental snapshot does not say whether its "
-            "change was written. Resume Debezium until the snapshot has finished");
+            "With read.only, an offset within an incremental snapshot may not say whether its "
+            "change was written. Use an offset of a change after the snapshot");
     // A first start only warns, because the user may have no offset to edit.
     if (own && is_within_signalled_snapshot(offset))
         return sdk::fatal(
