@@ -380,5 +380,19 @@ def a_replica_trigger_is_named(sync):
     assert "has the ENABLE REPLICA trigger quiet" in sync.weir.log()
 
 
+@full_scenario
+def an_index_keeps_its_name_and_loses_or_gains_uniqueness(sync):
+    is_unique = "select indisunique from pg_index where indexrelid = to_regclass('i')"
+    sync.source("create table t(id int primary key, a int); create unique index i on t(a);"
+                "insert into t values (1, 1)")
+    sync.start(MIRROR).expect(is_unique, True)
+    sync.apply("t", "drop index i; create index i on t(a); insert into t values (2, 1)")
+    sync.expect(is_unique, False)
+    sync.apply("t", "insert into t values (3, 1)")
+    assert "lacks the constraint" not in sync.weir.log()
+    sync.apply("t", "delete from t where id > 1; drop index i; create unique index i on t(a)")
+    sync.expect(is_unique, True)
+
+
 if __name__ == "__main__":
     main()

@@ -4,7 +4,6 @@
 #include <ranges>
 #include <utility>
 
-#include "base/text/java_hash.hpp"
 #include "connectors/postgres/database/table_parts.hpp"
 #include "connectors/postgres/sink/part_sql.hpp"
 
@@ -65,8 +64,7 @@ void constraint_keeper::note_parts(table_feed& feed) {
             tables_.notes().note_change(*feed.noted);
     }
     for (const auto& each : *feed.outline->parts) {
-        const known_part known = {each.id, base::java_hash(each.sql)};
-        if (feed.noted->note.parts.try_emplace(each.label(), known).second)
+        if (feed.noted->note.parts.try_emplace(each.label(), known_of(each)).second)
             tables_.notes().note_change(*feed.noted);
     }
 }
