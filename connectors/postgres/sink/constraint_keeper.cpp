@@ -334,6 +334,15 @@ refusal constraint_keeper::restore_primary_key(table_feed& feed, const table_out
     return "";
 }
 
+// A mirror builds whatever is missing, so it may already have replaced a dropped part.
+bool constraint_keeper::is_mirrored(const table_feed& feed, const table_part* defined) {
+    if (!options_.mirrors() || defined == nullptr || !feed.table->writer) return false;
+    const auto parts = read_parts(database_.session(), feed.table->writer->table().id);
+    const auto* built = parts ? part_named(*parts, defined->label()) : nullptr;
+    return built != nullptr && built->kind == defined->kind &&
+           without_public(built->sql) == without_public(defined->sql);
+}
+
 refusal constraint_keeper::restore(table_feed& feed, bool is_loading) {
     auto& note = feed.noted->note;
     if (note.suspended.empty()) return "";
@@ -354,7 +363,8 @@ refusal constraint_keeper::restore(table_feed& feed, bool is_loading) {
             note.parts.contains(name) && outline.parts &&
             (follows_source ? defined == nullptr : !is_same_part(note.parts[name], defined));
         if ((is_of_source && is_loading) || (follows_source && !outline.parts)) continue;
-        const auto refused = is_dropped ? "" : add_again(feed, sql, defined);
+        auto refused = is_dropped ? "" : add_again(feed, sql, defined);
+        if (refused && !refused->empty() && is_mirrored(feed, defined)) refused = "";
         if (!refused) return refused;
         const auto table = "table " + feed.table->name.text();
         if (!refused->empty() && !is_of_source) return bad_record(table + ": " + *refused);

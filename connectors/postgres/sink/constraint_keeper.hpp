@@ -49,6 +49,7 @@ class constraint_keeper {
     database_result<void> drop_known_of(const named_row& table, const part_filter& is_wanted,
                                         std::vector<dropped_part>& into);
     database_result<void> drop_keys_to(const sink_table& table, std::vector<dropped_part>& into);
+    bool is_mirrored(const table_feed& feed, const table_part* defined);
     refusal add_again(const table_feed& feed, const std::string& sql, const table_part* defined);
     database_result<bool> suspend_not_null(table_feed& feed, bool may_be_newer);
     database_result<bool> suspend_inherited(const table_part& part);
