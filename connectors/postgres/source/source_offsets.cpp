@@ -197,6 +197,12 @@ sdk::outcome bind_to_slot(const source_settings& settings, const offset_json& of
     return sdk::ok();
 }
 
+// Connect lists these beside Debezium's offset if it shares its topic of offsets with Weir.
+bool is_hidden_partition(std::string_view partition) {
+    const auto named = offset_json::parse(partition).value_or(offset_json());
+    return named["source"].string() == "postgres" || !named["weir"].is_null();
+}
+
 sdk::outcome check_snapshots(const source_settings& settings, const offset_json& offset,
                              const std::optional<position>& own) {
     if (is_within_snapshot(offset) && (!own || own->snapshot != snapshot_state::running))
@@ -218,9 +224,9 @@ sdk::outcome check_snapshots(const source_settings& settings, const offset_json&
 }
 
 sdk::outcome move_position(const sdk::host& host, const sdk::offsets_request& request,
-                           const source_settings& settings, const stored_position& stored) {
-    const auto given =
-        offset_json::parse(sdk::view(request.wanted()[0].offset)).value_or(offset_json());
+                           const source_settings& settings, const stored_position& stored,
+                           std::string_view offset) {
+    const auto given = offset_json::parse(offset).value_or(offset_json());
     if (!given_lsn(given["lsn"]).is_set())
         return sdk::fatal(
             R"(An offset must be null, or have an "lsn" such as 23803720 or "0/16B3748")");
@@ -259,13 +265,17 @@ sdk::outcome postgres_source::serve_offsets(const sdk::host& host, const sdk::se
                                             const sdk::offsets_request& request) {
     const auto settings = read_settings(given, [](std::string_view, const std::string&) {});
     const auto partition = offset_json::object({{"server", settings.events.prefix}}).dump();
+    std::optional<std::string_view> offset;
     for (const auto& each : request.wanted()) {
-        if (sdk::view(each.partition) != partition)
+        if (sdk::view(each.partition) == partition && !offset) offset = sdk::view(each.offset);
+    }
+    for (const auto& each : request.wanted()) {
+        const auto named = sdk::view(each.partition);
+        if (named != partition && !(offset && !offset->empty() && is_hidden_partition(named)))
             return sdk::fatal("The only partition of this source is " + partition);
     }
     const bool is_shown = request.action() == WEIR_OFFSETS_SHOW;
-    const bool resets =
-        !is_shown && (request.wanted().empty() || request.wanted()[0].offset.size == 0);
+    const bool resets = !is_shown && (!offset || offset->empty());
     stored_position stored;
     for (const auto& each : request.stored()) {
         const auto taken = take_position(sdk::view(each.partition), sdk::view(each.offset), stored);
@@ -274,7 +284,7 @@ sdk::outcome postgres_source::serve_offsets(const sdk::host& host, const sdk::se
     if (resets) {
         reset_position(request, stored, given.has(sdk::reset_setting));
     } else if (!is_shown) {
-        return move_position(host, request, settings, stored);
+        return move_position(host, request, settings, stored, *offset);
     } else if (stored.log) {
         request.put(partition, shown_offset(*stored.log));
     }
