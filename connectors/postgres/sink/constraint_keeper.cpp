@@ -4,6 +4,7 @@
 #include <ranges>
 #include <utility>
 
+#include "base/text/java_hash.hpp"
 #include "connectors/postgres/database/table_parts.hpp"
 #include "connectors/postgres/sink/part_sql.hpp"
 
@@ -64,7 +65,8 @@ void constraint_keeper::note_parts(table_feed& feed) {
             tables_.notes().note_change(*feed.noted);
     }
     for (const auto& each : *feed.outline->parts) {
-        if (feed.noted->note.parts.try_emplace(each.label(), known_of(each)).second)
+        const known_part known = {each.id, base::java_hash(each.sql)};
+        if (feed.noted->note.parts.try_emplace(each.label(), known).second)
             tables_.notes().note_change(*feed.noted);
     }
 }
@@ -339,8 +341,7 @@ bool constraint_keeper::is_mirrored(const table_feed& feed, const table_part* de
     if (!options_.mirrors() || defined == nullptr || !feed.table->writer) return false;
     const auto parts = read_parts(database_.session(), feed.table->writer->table().id);
     const auto* built = parts ? part_named(*parts, defined->label()) : nullptr;
-    return built != nullptr && built->kind == defined->kind &&
-           without_public(built->sql) == without_public(defined->sql);
+    return built != nullptr && have_same_sql(*built, *defined);
 }
 
 refusal constraint_keeper::restore(table_feed& feed, bool is_loading) {

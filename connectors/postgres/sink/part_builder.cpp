@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/text/java_hash.hpp"
 #include "connectors/postgres/database/table_parts.hpp"
 
 namespace weir::connectors::postgres {
@@ -63,7 +64,7 @@ refusal part_builder::drop_outdated(table_feed& feed) {
     auto& known = feed.noted->note.parts;
     for (const auto& [name, before] : std::map(known)) {
         const auto* now = part_named(*feed.outline->parts, name);
-        const auto after = now ? known_of(*now) : known_part();
+        const known_part after = {now ? now->id : 0, now ? base::java_hash(now->sql) : 0};
         if (after.id == before.id && after.checksum == before.checksum) continue;
         const bool stays = is_same_part(before, now);
         // ALTER CONSTRAINT and a renamed enum label change the SQL too, and the target's does not.
@@ -286,7 +287,7 @@ refusal part_builder::check_generated(table_feed& feed) {
         const auto index = table.index_of(options_.stored_name(each.name));
         if (each.kind != part_kind::generated || !index) continue;
         auto& known = feed.noted->note.parts[each.name];
-        const auto now = known_of(each);
+        const known_part now = {each.id, base::java_hash(each.sql)};
         const auto& column = table.columns[*index];
         if (const auto* input = column.is_generated ? miscollated_input(feed, each) : nullptr)
             return "column " + column.name + " of table " + table.name.text() +

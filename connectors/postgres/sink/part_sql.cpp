@@ -69,15 +69,9 @@ std::string drop_statement(const table_part& part, const target_name& table) {
     return "ALTER TABLE " + table.quoted() + " DROP CONSTRAINT " + name;
 }
 
-// The SQL of an index does not say whether it is unique.
-known_part known_of(const table_part& part) {
-    const auto* prefix = part.kind == part_kind::unique_index ? "UNIQUE " : "";
-    return {part.id, base::java_hash(prefix + part.sql)};
-}
-
 // A rename of a column changes a part's SQL, and a change of its type the OID.
 bool is_same_part(const known_part& before, const table_part* now) {
-    return now != nullptr && (now->id == before.id || known_of(*now).checksum == before.checksum);
+    return now != nullptr && (now->id == before.id || base::java_hash(now->sql) == before.checksum);
 }
 
 // A foreign key must wait for the commit, unless the sink's writes do not check it.

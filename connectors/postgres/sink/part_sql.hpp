@@ -17,7 +17,6 @@ bool have_same_sql(const table_part& one, const table_part& other);
 bool have_same_literals(const table_part& one, const table_part& other);
 // Whether the only difference is that `before` is NOT VALID.
 bool is_validated(const table_part& before, const table_part& now);
-known_part known_of(const table_part& part);
 bool is_same_part(const known_part& before, const table_part* now);
 bool can_be_written_with(const table_part& part, const sink_options& options);
 
