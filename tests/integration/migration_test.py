@@ -288,7 +288,7 @@ def a_transaction_is_open_during_the_way_back(is_slot_behind=False):
             for given, status in [*((offset | each, 400) for each in stale),
                                   *((offset | {"messageType": each}, 200)
                                     for each in ("BEGIN", "MESSAGE", "INSERT", "INSERT"))]:
-                body = {"offsets": [{"partition": {"source": "postgres"}, "offset": None},
+                body = {"offsets": [{"partition": {"source": "postgres-earlier"}, "offset": None},
                                     {"partition": {"server": "shop"}, "offset": given},
                                     {"partition": {"weir": "start_offsets"}, "offset": {"ms": 1}}]}
                 assert worker.rest.call("PATCH", "/connectors/shop/offsets", body)[0] == status

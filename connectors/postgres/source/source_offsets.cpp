@@ -200,7 +200,7 @@ sdk::outcome bind_to_slot(const source_settings& settings, const offset_json& of
 // Connect lists these beside Debezium's offset if it shares its topic of offsets with Weir.
 bool is_hidden_partition(std::string_view partition) {
     const auto named = offset_json::parse(partition).value_or(offset_json());
-    return named["source"].string() == "postgres" || !named["weir"].is_null();
+    return named["source"].is_string() || named["weir"].is_string();
 }
 
 sdk::outcome check_snapshots(const source_settings& settings, const offset_json& offset,
