@@ -339,6 +339,9 @@ refusal constraint_keeper::restore_primary_key(table_feed& feed, const table_out
 // A mirror builds whatever is missing, so it may already have replaced a dropped part.
 bool constraint_keeper::is_mirrored(const table_feed& feed, const table_part* defined) {
     if (!options_.mirrors() || defined == nullptr || !feed.table->writer) return false;
+    // The part may have been dropped from the parent, which a partition's own part does not
+    // replace.
+    if (!feed.table->writer->table().root.empty()) return false;
     const auto parts = read_parts(database_.session(), feed.table->writer->table().id);
     const auto* built = parts ? part_named(*parts, defined->label()) : nullptr;
     return built != nullptr && have_same_sql(*built, *defined);
