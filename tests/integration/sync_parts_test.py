@@ -389,7 +389,7 @@ def an_index_keeps_its_name_and_loses_or_gains_uniqueness(sync):
     sync.apply("t", "drop index i; create index i on t(a); insert into t values (2, 1)")
     sync.expect(is_unique, False)
     sync.apply("t", "insert into t values (3, 1)")
-    assert "lacks the constraint" not in sync.weir.log()
+    sync.expect("select count(*) from weir.notes where definition::text like '%CREATE UNIQUE%'", 0)
     sync.apply("t", "delete from t where id > 1; drop index i; create unique index i on t(a)")
     sync.expect(is_unique, True)
 
