@@ -26,7 +26,8 @@ struct surveyed_tables {
     std::vector<finding> findings;
     server_facts server;
     std::string user;
-    type_map newer_types;  // all types, if a table has one that the running stream does not know
+    // Empty unless a column has a type that the stream has not read yet; then it holds all types.
+    type_map newer_types;
 };
 
 // Reads all that judge() needs, and changes nothing on the server.
