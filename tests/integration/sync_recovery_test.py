@@ -114,6 +114,40 @@ def recreated_topic_fails_a_running_sink(sync):
 
 
 @full_scenario
+def one_remedy_covers_topics_that_are_recreated_later(sync):
+    both = sync.sink("copy", {"from": ["events", "later"], "table": "events"})
+    start_events(sync)
+    sync.reload(both)
+    sync.produce({"n": 3}, topic="later")
+    sync.expect("select n from events", 0, 3)
+    sync.reload("")
+    with sync.client() as client:
+        assert client.delete_topics(["later"]) == {"later": 0}
+    recreate_topic(sync)
+    sync.reload(sync.sink("copy", {"from": ["events"]}))
+    sync.run_remedy(sync.failure())
+    sync.produce({"n": 4}, topic="later")
+    sync.reload(both)
+    sync.expect("select n from events", 0, 1, 2, 3, 4)
+
+
+@full_scenario
+def remedy_keeps_the_offsets_of_intact_topics(sync):
+    both = sync.sink("copy", {"from": ["events", "intact"], "table": "events"})
+    start_events(sync)
+    sync.reload(both)
+    sync.produce({"n": 3}, topic="intact")
+    sync.expect("select n from events", 0, 3)
+    sync.reload("")
+    recreate_topic(sync)
+    sync.reload(both)
+    sync.run_remedy(sync.failure())
+    sync.restart_sink()
+    sync.produce({"n": 4}, topic="intact")
+    sync.expect("select n from events", 0, 1, 2, 3, 4)
+
+
+@full_scenario
 def snapshot_after_a_gap_removes_deleted_rows(sync):
     sync.source(ITEMS + "insert into items values (1), (2)")
     sync.start(source={"on_gap": "resnapshot", "partitions": 3}).streaming()

@@ -14,7 +14,8 @@ bool has_events(std::span<const weir_record> records) {
     });
 }
 
-// `lost` has a condition for each row of the table `offsets` that cannot be resumed.
+// `lost` has a condition for each row of the table `offsets` that cannot be resumed. Without one,
+// the advice deletes all of the sink's rows.
 std::string gap_advice(const std::set<std::string>& lost, const sink_options& options) {
     // An error's text is limited, and the sink continues with the others after a restart.
     constexpr std::size_t conditions_bytes_max = 400;
@@ -23,13 +24,20 @@ std::string gap_advice(const std::set<std::string>& lost, const sink_options& op
         if (conditions.size() < conditions_bytes_max)
             conditions += (conditions.empty() ? "" : " OR ") + each;
     }
+    if (lost.size() > 1) conditions = "(" + conditions + ")";
     return ". To load the tables again, run `weir reset " + options.name +
            "`. To keep their rows and continue with the records that the topic has, restart the "
            "sink after: DELETE FROM " +
            (options.state_schema == "weir" ? "weir"
                                            : connection::identifier(options.state_schema)) +
-           ".offsets WHERE sink = " + connection::literal(options.name) + " AND " +
-           (lost.size() > 1 ? "(" + conditions + ")" : conditions) + ";";
+           ".offsets WHERE sink = " + connection::literal(options.name) +
+           (lost.empty() ? "; this also deletes the offsets of topics that the sink does not read "
+                           "at present"
+                         : " AND " + conditions + ";");
+}
+
+bool was_recreated(const weir_partition& partition, const stored_offset& offset) {
+    return offset.topic_id != 0 && partition.topic_id != 0 && offset.topic_id != partition.topic_id;
 }
 
 }  // namespace
@@ -98,20 +106,22 @@ sdk::outcome postgres_sink::resume(std::span<weir_partition> partitions) {
     }
     std::string first_gap;
     std::set<std::string> lost;
+    bool keeps_offsets = !options_.is_only_task || !open_topics_.empty();
     for (auto& each : partitions) {
         const std::string topic(sdk::view(each.topic));
         topics.insert(topic);
         const auto offset = (*stored)[{topic, each.partition}];
         const auto name = topic + "-" + std::to_string(each.partition);
         std::string gap;
-        if (offset.topic_id != 0 && each.topic_id != 0 && offset.topic_id != each.topic_id)
+        if (offset.next >= 0 && !was_recreated(each, offset)) keeps_offsets = true;
+        if (was_recreated(each, offset))
             gap = "topic " + topic +
                   " was recreated, or a sink with this name read it from another cluster";
         else if (offset.next >= 0 && offset.next < each.offset)
             gap = "the target needs offset " + std::to_string(offset.next) + " of " + name +
                   ", but retention has removed the records before " + std::to_string(each.offset);
         if (first_gap.empty()) first_gap = gap;
-        if (gap.starts_with("topic"))
+        if (was_recreated(each, offset))
             lost.insert("topic = " + connection::literal(topic));
         else if (!gap.empty())
             lost.insert("topic = " + connection::literal(topic) +
@@ -126,7 +136,9 @@ sdk::outcome postgres_sink::resume(std::span<weir_partition> partitions) {
         if (begins || is_rewound) tables_.notes().begin_topic(topic, each.offset);
         each.offset = offset.next;
     }
-    if (!lost.empty()) return sdk::fatal(first_gap + gap_advice(lost, options_));
+    // After the loss of a data directory, the source has not yet created all topics again.
+    if (!keeps_offsets) lost.clear();
+    if (!first_gap.empty()) return sdk::fatal(first_gap + gap_advice(lost, options_));
     open_topics_.insert(topics.begin(), topics.end());
     return outcome_of(tables_.find_notes(topics));
 }
