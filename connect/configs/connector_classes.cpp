@@ -145,6 +145,10 @@ std::string_view trimmed_value(const flat_config& given, std::string_view key) {
     return {};
 }
 
+bool writes_plain_headers(std::string_view converter) {
+    return matches_any("|*SimpleHeader*|*String*|*ByteArray*", base::java_trim(converter));
+}
+
 bool matches_any(std::string_view patterns, std::string_view text) {
     for (const auto each : base::split(patterns, '|')) {
         if (base::glob_matches(each, text)) return true;

@@ -61,6 +61,12 @@ class class_target {
 std::string_view trimmed_value(const flat_config& given, std::string_view key);
 // Whether the text matches one of the patterns in "a|b*".
 bool matches_any(std::string_view patterns, std::string_view text);
+
+// Whether this header.converter writes a text header as it is, as Weir does.
+bool writes_plain_headers(std::string_view converter);
+inline constexpr const char* header_difference =
+    "headers may differ from those in Connect: a text is written as it is, without quotes or a "
+    "schema; adapt their readers";
 // Whether `name` is the full name of the class, its last part, or that without Connector or
 // Converter.
 bool names_class(std::string_view name, std::string_view class_name);

@@ -1,6 +1,5 @@
 #include "connect/herder/local_component.hpp"
 
-#include "base/text/ascii.hpp"
 #include "base/text/lists.hpp"
 #include "connect/configs/component_graph.hpp"
 #include "connect/configs/connector_classes.hpp"
@@ -18,6 +17,12 @@ using pipeline::component_kind;
 
 constexpr const char* cannot_load = "this worker cannot load the connector: ";
 constexpr const char* header_converter = "header.converter";
+
+std::string header_problem(std::string_view converter) {
+    if (configs::writes_plain_headers(converter)) return {};
+    return std::string("header.converter has no effect, so ") + configs::header_difference +
+           " and remove the key";
+}
 
 // Null if the file lacks the component.
 const config::document_value* find_table(const config::document_value& file,
@@ -58,14 +63,6 @@ text_pairs shown_config(const pipeline::component& component) {
         out.push_back(std::move(each));
     }
     return out;
-}
-
-// Weir writes a text header as it is, and so do these converters.
-std::string header_problem(std::string_view converter) {
-    constexpr std::string_view alike = "|*SimpleHeader*|*String*|*ByteArray*";
-    if (configs::matches_any(alike, base::java_trim(converter))) return {};
-    return "header.converter has no effect, so headers may differ from those in Connect: a text is "
-           "written as it is, without quotes or a schema; adapt their readers and remove the key";
 }
 
 }  // namespace

@@ -95,9 +95,11 @@ void keep_records(section& source) {
     if (!source.value("topic.prefix").empty()) source.set("schema.name.adjustment.mode", "none");
 }
 
-// Only a step makes a header of bytes or of a time.
 void keep_headers(section& source) {
     const auto converter = source.value("header.converter");
+    if (!configs::writes_plain_headers(converter))
+        source.comment(note_label, "header.converter", configs::header_difference);
+    // Only a step makes a header of bytes or of a time.
     if (!source.value("transforms").empty() && configs::matches_any("|*SimpleHeader*", converter))
         source.set("header_format", "connect");
 }

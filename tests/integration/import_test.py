@@ -2,6 +2,7 @@
 silently. Method: imports files, and the answers of a stub that stands in for Connect."""
 import json
 import os
+import re
 import subprocess
 import tempfile
 import tomllib
@@ -159,6 +160,10 @@ def substitutes():
     assert source["header_format"] == "connect"
     assert source["smt"] == [
         {"type": outbox["transforms.box.type"], "route.topic.replacement": "${env:STAGE}"}]
+    for converter, is_noted in (("json.JsonConverter", True), ("storage.StringConverter", False)):
+        headers = {**SHOP, "header.converter": "org.apache.kafka.connect." + converter}
+        text = run_import(saved("a.json", headers))[0]
+        assert bool(re.search("# note: header.converter.*without quotes", text)) == is_noted, text
 
 
 def running_connect():
