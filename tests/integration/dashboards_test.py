@@ -1,5 +1,5 @@
 """Goal: every query in dashboards/ returns data, alerts fire only when they should, and
-docs/MONITORING.md lists each metric with its labels. Method: a real Prometheus scrapes a pipeline
+docs/METRICS.md lists each metric with its labels. Method: a real Prometheus scrapes a pipeline
 that captures a real Postgres, first healthy and then with faults. promtool checks the threshold and
 delay of every alert on given series."""
 import json
@@ -62,7 +62,8 @@ from = ["ticks"]
 """
 DIVIDING = ("strict", "tolerant")
 TRANSFORMS = ("counts", *DIVIDING)
-REFERENCE = pathlib.Path("docs/MONITORING.md").read_text(encoding="utf-8")
+GUIDE = pathlib.Path("docs/MONITORING.md").read_text(encoding="utf-8")
+REFERENCE = pathlib.Path("docs/METRICS.md").read_text(encoding="utf-8")
 METRIC = r"\b(?:kafka|weir|debezium|process)_\w+"
 # These need a back-fill, an oversized Prometheus sample, HTTPS or OAUTHBEARER. The security tests
 # check the last two.
@@ -141,7 +142,7 @@ def check_dashboard(prometheus, path):
 
 def check_rules(prometheus):
     alerts = prometheus.rules("alert")
-    documented = set(re.findall(r"^\| `(Weir\w+)`", REFERENCE, re.M))
+    documented = set(re.findall(r"^\| `(Weir\w+)`", GUIDE, re.M))
     assert {rule["name"] for rule in alerts} == ALERTS.keys() == documented
     for rule in alerts:
         needed = set(re.findall(r"\$labels\.(\w+)", rule["annotations"]["summary"]))
@@ -163,7 +164,7 @@ def check_rules(prometheus):
 def documented_metrics():
     """The labels by metric: those of its row, and those that its section names for all rows."""
     out = {}
-    for section in REFERENCE.split("\n## Metrics\n")[1].split("\n### ")[1:]:
+    for section in REFERENCE.split("\n## ")[1:]:
         shared = re.findall(r"`(\w+)`", "".join(re.findall(r"^Labels: [^.]*", section, re.M)))
         for cell in re.findall(r"^\| (.*?) \|", section, re.M):
             for name, labels in re.findall(rf"`({METRIC})(?:{{(.*?)}})?`", cell):
