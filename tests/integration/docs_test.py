@@ -11,10 +11,16 @@ order in a temporary directory. Arguments select pages; the default is all of th
   Postgres, which replaces 127.0.0.1:5432.
 - ```console is run by tools_test.py.
 - <!-- not run: WHY --> above a snippet exempts it.
+- <!-- one shell --> runs the page's ```sh snippets in one bash, which keeps its variables,
+  directory and jobs. The page starts and stops its own servers, in a directory from `mktemp -d`
+  that it must remove. 15432 becomes a free port.
+- docs/README.md must link every page of docs/.
 - The option tables of CONNECTORS.md must match `weir plugins` (connector_tables.py).
 - The source paths that CONTRIBUTING.md names must exist."""
+import glob
 import os
 import re
+import select
 import shutil
 import signal
 import socket
@@ -29,6 +35,9 @@ from postgres_server import Postgres
 ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "../.."))
 FENCE = re.compile(r"^```(\w*)\n(.*?)^```$", re.M | re.S)
 EXEMPT = re.compile(r"<!-- not run: .+ -->\n+$")
+ONE_SHELL = "<!-- one shell -->"
+# `weir plan` counts offsets, and the number of transaction markers among them varies.
+PLANNED_RECORDS = re.compile(r"up to \d+ records")
 CONSOLE_IS_RUN_FOR = ("docs/TOOLS.md",)
 
 
@@ -179,8 +188,58 @@ class Document:
             self.start([os.path.abspath(WEIR), "broker"])
 
 
+class ShellDocument(Document):
+    """A document whose snippets run in one shell, as a reader types them."""
+
+    def __init__(self, path):
+        super().__init__(path)
+        os.chmod(self.directory, 0o711)  # as root, Postgres runs as another user
+        self.postgres_port = free_port()
+        self.shell = subprocess.Popen(["bash", "-euo", "pipefail"], cwd=self.directory, bufsize=0,
+                                      stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                                      env={**os.environ, "TMPDIR": self.directory},
+                                      start_new_session=True)
+
+    def replaced(self, text):
+        return super().replaced(re.sub(r"\b15432\b", str(self.postgres_port), text))
+
+    def temporary(self, name=""):
+        """The paths of `name` in the directories that the page has made with mktemp."""
+        return glob.glob(os.path.join(self.directory, "tmp.*", name))
+
+    def run(self, language, content, output):
+        assert language == "sh", f"no rule for ```{language} in one shell"
+        script, out, errors = (os.path.join(self.directory, f"snippet.{ending}")
+                               for ending in ("sh", "out", "err"))
+        write_text(script, self.replaced(content))
+        self.shell.stdin.write(f"source '{script}' < /dev/null > '{out}' 2> '{errors}'; echo\n"
+                               .encode())
+        ended = select.select([self.shell.stdout], [], [], 120)[0]
+        succeeded = ended and self.shell.stdout.read(1)
+        said = read_text(out)
+        assert succeeded, \
+            f"{'failed' if ended else 'timed out'}: {said}{read_text(errors)}{self.log()}"
+        assert output is None or PLANNED_RECORDS.sub("", said) == PLANNED_RECORDS.sub("", output), \
+            f"printed {said!r}"
+
+    def log(self):
+        return "".join(map(read_text, self.temporary("weir.log")))
+
+    def stop(self):
+        self.run("sh", "jobs -r\n", "")
+        assert not self.temporary(), f"{self.path} does not remove its directory"
+
+    def close(self):
+        os.killpg(self.shell.pid, signal.SIGKILL)  # The group exists until the shell is waited for.
+        self.shell.communicate()
+        for postgres in self.temporary("postgres"):
+            subprocess.run([os.path.join(ROOT, "examples/postgres/server.sh"), "stop", postgres],
+                           timeout=90, check=False)
+        super().close()
+
+
 def run_document(path, text):
-    document = Document(path)
+    document = ShellDocument(path) if ONE_SHELL in text else Document(path)
     count = 0
     try:
         for line, language, content, output in snippets(text):
@@ -204,7 +263,11 @@ def self_test():
                   "```toml\n[broker]\nlisten = \"127.0.0.1:9092\"\nflash = 1\n```\n",
                   "```sh\nkcat -q -b 127.0.0.1:9092 -t missing -C -e -o beginning | grep x\n```\n",
                   "```pipeline\n[sink.a]\ntype = \"blackhole\"\n```\n",
-                  "```sql\nselect missing;\n```\n", "```pascal\nx\n```\n"):
+                  "```sql\nselect missing;\n```\n", "```pascal\nx\n```\n",
+                  f"{ONE_SHELL}\n```sh\nfalse\ntrue\n```\n",
+                  f"{ONE_SHELL}\n```sh\necho a\n```\n```\nb\n```\n",
+                  f"{ONE_SHELL}\n```sh\nmktemp -d\n```\n",
+                  f"{ONE_SHELL}\n```sh\nsleep 60 &\n```\n"):
         try:
             run_document("planted.md", wrong)
         except AssertionError:
@@ -222,12 +285,21 @@ def check_contributing_paths():
     assert paths and not missing, f"docs/CONTRIBUTING.md names missing files: {missing}"
 
 
+def check_index():
+    linked = re.findall(r"\]\((\w+\.md)[#)]", read_text(os.path.join(ROOT, "docs/README.md")))
+    missing = [name for name in sorted(os.listdir(os.path.join(ROOT, "docs")))
+               if name.endswith(".md") and name not in ("README.md", *linked)]
+    assert not missing, f"docs/README.md does not list {missing}"
+
+
 def main():
     selected = sys.argv[1:]
     if not selected:
         self_test()
         connector_tables.check()
         check_contributing_paths()
+    if not selected or "docs/README.md" in selected:
+        check_index()
     documents = ["README.md"] + sorted(f"docs/{name}" for name in os.listdir(f"{ROOT}/docs")
                                        if name.endswith(".md"))
     for path in selected or [*documents, "examples/rest/README.md"]:
