@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# Installs packages, builds Weir and runs three pipelines in one process. examples/logs sends this
+# Installs packages, builds Weir and runs four pipelines in one process. examples/logs sends this
 # machine's logs to files and a small HTTP server. examples/postgres captures a shop database on a
-# private Postgres server, and examples/sync copies it into a second database. The script prints the
-# results and runs until Ctrl-C, then cleans up.
+# private Postgres server, examples/sync copies it into a second database, and quickstart.toml keeps
+# a view of it. The script prints the results on at most 48 lines and runs until Ctrl-C, then cleans
+# up. The output of the installation and the build is in build/installation.log.
 # QUICKSTART_ONCE=1 exits after the results. WEIR_LOGS names a log directory other than /var/log.
 # --with NAME also builds an optional connector.
 set -euo pipefail
@@ -45,11 +46,32 @@ libraries, kcat and PostgreSQL 15 (up to 1.5 GB on disk; no service is started).
 Weir in ./build, which takes 12 to 25 CPU minutes, shared among the $(nproc) cores of this machine.
 
 END
-{
-  ./tests/setup.sh "${with[@]}"
-  cmake --preset release > /dev/null
-  cmake --build --preset release --target "${targets[@]}"
-} 2>&1 | tee "$data/installation.log"
+build() {
+  ./tests/setup.sh "${with[@]}" && cmake --preset release &&
+    cmake --build --preset release --target "${targets[@]}"
+}
+# On a terminal, shows the latest line of its input in place of the previous one.
+show_progress() {
+  [ -t 1 ] || { cat > /dev/null; return; }
+  local line width
+  read -r _ width < <(stty -F /dev/tty size 2> /dev/null) && [ "$width" -gt 0 ] || width=80
+  while IFS= read -r line; do
+    case $line in
+      # sudo may now ask for a password, and its prompt must not be overwritten.
+      "setup: installing"*) echo "installing packages" ;;
+      *) line=${line//[[:cntrl:]]/ } && printf '\r\033[K%s' "${line:0:width-1}" ;;
+    esac
+  done
+  printf '\r\033[K'
+}
+build_log=build/installation.log
+mkdir -p build
+echo "building Weir; the output is in $build_log"
+if ! build 2>&1 | tee "$build_log" | show_progress; then
+  tail -n 30 "$build_log" >&2
+  echo "the installation or the build failed; the whole output is in $build_log" >&2
+  exit 1
+fi
 weir=build/release/bin/weir
 
 logs=${WEIR_LOGS:-/var/log}
@@ -58,10 +80,10 @@ for log in "$logs"/*.log "$logs"/apt/history.log*; do
   if [ -s "$log" ] && [ -r "$log" ]; then readable+=("$log"); fi
 done
 if [ ${#readable[@]} = 0 ]; then
-  echo "no log in $logs can be read; taking the log of this installation and build instead"
+  echo "no log in $logs can be read; taking installation.log instead"
   logs=$data/logs
   mkdir "$logs"
-  cp "$data/installation.log" "$logs"
+  cp "$build_log" "$logs"
   readable=("$logs/installation.log")
 fi
 
@@ -100,6 +122,7 @@ mkdir "$data/pipelines"
 cp examples/logs/pipeline.toml "$data/pipelines/logs.toml"
 cp examples/postgres/pipeline.toml "$data/pipelines/shop.toml"
 cp examples/sync/pipeline.toml "$data/pipelines/sync.toml"
+cp examples/quickstart.toml "$data/pipelines/view.toml"
 env WEIR_LOGS="$logs" WEIR_DATA="$data/data" WEIR_OUT="$data/files" WEIR_LISTEN="$broker" \
   WEIR_HTTP="$http" WEIR_ENDPOINT="http://$endpoint" WEIR_CHANGES="$data/changes" WEIR_ROLL=2s \
   "$weir" run "$data/pipelines" > "$data/weir.out" 2>&1 &
@@ -121,6 +144,13 @@ changes_of() { changes | grep -c "\"op\":\"$1\"" || true; }
 in_topics() {
   "$weir" tap 'logs.*' --bootstrap "$broker" --from-beginning --to-end --json 2> /dev/null | wc -l
 }
+# The subquery makes `weir sql` read the latest row of each key, and not the topic's history.
+best_customers() {
+  "$weir" sql --bootstrap "$broker" -q 'SELECT * FROM (SELECT name, orders, total FROM spent
+    ORDER BY total DESC LIMIT 3) AS best ORDER BY total DESC'
+}
+# Also cuts lines at 100 columns.
+indented() { sed -E 's/^/  /; s/^(.{97}).{4,}/\1.../'; }
 
 # The minimum number of records in a log: its lines, or its multiline events.
 records_of() {
@@ -129,8 +159,7 @@ records_of() {
     *) wc -l < "$1" ;;
   esac
 }
-echo
-echo "capturing ${readable[*]}"
+echo "capturing the database shop and the logs in $logs"
 expected=0
 for log in "${readable[@]}"; do expected=$((expected + $(records_of "$log"))); done
 written=kafka_connect_source_task_source_record_write_total
@@ -142,25 +171,24 @@ for op in r c u d; do
   within_a_minute "changes ($op) of the shop in files" '[ "$(changes_of $op)" -gt 0 ]'
 done
 within_a_minute "the copy of the shop" 'examples/sync/compare.sh > "$data/compare.out" 2>&1'
+within_a_minute "the view" 'best_customers > "$data/view.out" 2>&1 &&
+  grep -q "(3 rows)" "$data/view.out"'
 
+echo
 echo "records in topics: $(in_topics)"
 echo "lines in files: $(in_files)"
 echo "records at http://$endpoint: $(at_endpoint)"
-echo "the first posted records:"
-sed -n 's/^POST /  /p' "$data/receiver.out"
+sed -n 's/^POST //p' "$data/receiver.out" | tac | awk '!seen[$1]++' | indented
 echo "changes of the shop in files: $(changes_of r) snapshot rows," \
-  "$(changes_of c) inserts, $(changes_of u) updates, $(changes_of d) deletes; one of each:"
-for op in r c u d; do
-  changes | grep "\"op\":\"$op\"" | cut -c-180 | sed -n '1s/^/  /p'
-done
-echo "the latest records of the orders topic:"
-"$weir" tap shop.public.orders --bootstrap "$broker" --last 3 --to-end 2> /dev/null | cut -c-180 |
-  sed 's/^/  /'
+  "$(changes_of c) inserts, $(changes_of u) updates, $(changes_of d) deletes"
+changes | grep '"after_email"' | sed -n 1p | indented
+echo "the latest changes in the topic shop.public.orders:"
+"$weir" sql --bootstrap "$broker" -q 'SELECT _offset, _op, id, customer_id, state
+  FROM "shop.public.orders" ORDER BY _offset DESC LIMIT 3' | sed -n 1,5p | indented
 echo "the latest orders in the database shop and in its copy, shop_copy:"
-sed 's/^/  /' "$data/compare.out"
-echo "the files:"
-find "$data/files" "$data/changes" -name '[!.]*.jsonl' -printf '  %p %s bytes\n'
-"$weir" top --http "$http" --once | sed '/^\(CAPTURE\|TOPIC\)/,$d'
+head -n 4 "$data/compare.out" | indented
+echo "the best customers in the view spent, which joins and totals three tables:"
+head -n 5 "$data/view.out" | indented
 echo "Kafka clients work unchanged. kcat writes three orders and reads them back:"
 printf '%s\n' 'customer-101:{"order_id": 1, "amount": 29.99}' \
   'customer-102:{"order_id": 2, "amount": 5.00}' \
@@ -170,18 +198,21 @@ kcat -q -b "$broker" -t orders -C -o beginning -e -f '  partition %p offset %o k
 cat <<END
 
 Commands to try (everything is below $data):
-  $weir tap 'logs.*' --bootstrap $broker --from-beginning
+  $weir top --http $http
+  $weir tap spent --bootstrap $broker
   $weir tap 'shop.*' --bootstrap $broker --format pretty
+  kcat -b $broker -t logs.system -C
   echo "UPDATE customers SET email = 'me@shop.example' WHERE id = 1;" |
     examples/postgres/server.sh sql $data/postgres
-  printf %s '\c shop_copy \\\\ TABLE customers' | examples/postgres/server.sh sql $data/postgres
-  $weir top --http $http
+  printf %s '\c shop_copy \\\\ TABLE customers' |
+    examples/postgres/server.sh sql $data/postgres
   curl http://$http/metrics
-  kcat -b $broker -t logs.system -C
-  less examples/logs/pipeline.toml examples/postgres/pipeline.toml examples/sync/pipeline.toml
+  less examples/{logs,postgres,sync}/pipeline.toml examples/quickstart.toml docs/TUTORIAL.md
+
 END
 [ -z "${QUICKSTART_ONCE:-}" ] || exit 0
 echo "The pipelines run until Ctrl-C, which also removes their data."
+echo "First, open the console in a browser: http://$http/console/"
 wait -n "${pids[@]}" || true
 echo "a process exited unexpectedly:" >&2
 tail -n 20 "$data/weir.out" >&2
