@@ -13,9 +13,9 @@
 #include "connect/pipeline/view_check.hpp"
 #include "connect/sdk/host_settings.hpp"
 #include "connect/stores/position_survey.hpp"
+#include "connect/worker/partition_records.hpp"
 #include "connect/worker/table_records.hpp"
 #include "connect/worker/topic_watch.hpp"
-#include "connect/worker/view_state.hpp"
 
 namespace weir::connect::worker {
 namespace {
@@ -186,13 +186,13 @@ std::expected<bool, run_end> captured_topics::ends_with_captured_row(
         return true;
     };
     // A source may lack Read on its topics, so ignore a failed scan.
-    (void)state::scan_partition(
+    (void)kafka::scan_partition(
         {.topic = topic,
          .partition = index,
          .range = {std::max(range->begin, range->end - tail_offsets), range->end},
          .is_stopping = [&] { return setup_.control->is_ending(); },
          .open_wait_ms = 0},
-        topic_access_of(setup_, **client), visit);
+        scan_access_of(setup_, **client), visit);
     return out;
 }
 

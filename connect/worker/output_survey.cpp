@@ -5,6 +5,7 @@
 #include "base/log.hpp"
 #include "base/time/clock.hpp"
 #include "connect/kafka/record_views.hpp"
+#include "connect/worker/partition_records.hpp"
 #include "connect/worker/view_state.hpp"
 
 namespace weir::connect::worker {
@@ -67,20 +68,20 @@ read_result output_survey::survey(const kafka::topic_info& topic) {
         facts.ends.push_back(core::offset_in(*ends, {topic.name, each.partition}));
     if (facts.is_shared && std::exchange(shared_ends_[topic.name], facts.ends) == facts.ends)
         return {};
-    std::optional<state::store_failure> failure;
+    std::optional<kafka::scan_failure> failure;
     facts.read = [&](std::int32_t partition, std::int64_t from, const auto& visit) {
         if (failure) return false;
         const core::partition_name name(topic.name, partition);
         data::arena memory;
         std::int64_t count = 0;
-        const auto scanned = state::scan_partition(
+        const auto scanned = kafka::scan_partition(
             {.topic = topic.name,
              .partition = partition,
              .range = {std::max(from, core::offset_in(*firsts, name)),
                        core::offset_in(*ends, name)},
              .is_stopping = [this] { return setup_.control->is_ending(); },
              .open_wait_ms = facts.is_shared ? 0 : foreign_commit_wait_ms},
-            topic_access_of(setup_, cluster_.cluster()), [&](const kafka::message& message) {
+            scan_access_of(setup_, cluster_.cluster()), [&](const kafka::message& message) {
                 memory.clear();
                 return visit(kafka::topic_record_of(message, memory)) && ++count < records_max_;
             });
@@ -89,8 +90,8 @@ read_result output_survey::survey(const kafka::topic_info& topic) {
     };
     transform_.check_output(facts);
     if (!failure || facts.is_shared) return {};
-    if (failure->kind != state::store_errc::refused)
-        return std::unexpected(store_failure_end(setup_, *failure, {}));
+    if (failure->kind == kafka::scan_errc::stopped) return std::unexpected(asked());
+    if (failure->kind != kafka::scan_errc::denied) return std::unexpected(may_heal(failure->text));
     base::log_warn("{}: {}; rows of earlier writers stay unnoticed. Allow Read on that topic",
                    task_name(setup_), failure->text);
     return {};

@@ -2,21 +2,23 @@
 // while they wait for the cluster.
 #pragma once
 
-#include "connect/state/durable_store.hpp"
+#include "connect/kafka/partition_scan.hpp"
 #include "connect/worker/cut_input.hpp"
 
 namespace weir::connect::worker {
 
+kafka::scan_access scan_access_of(const task_setup& setup, kafka::consumer& cluster);
+
 // The first offset and the high watermark.
-std::expected<state::changelog_range, run_end> offsets_of(cut_input& cluster,
-                                                          const core::partition_name& partition);
+std::expected<kafka::offset_range, run_end> offsets_of(cut_input& cluster,
+                                                       const core::partition_name& partition);
 
 struct record_range {
     core::partition_name from;
     // Both are limited to the offsets that the partition has.
     std::int64_t begin = 0;
     std::int64_t end = INT64_MAX;
-    std::int64_t open_wait_ms = -1;  // see state::partition_scan
+    std::int64_t open_wait_ms = -1;  // see kafka::partition_scan
 };
 
 // Visits the committed records until `visit` returns false.

@@ -9,6 +9,7 @@
 #include "connect/kafka/topic_deletion.hpp"
 #include "connect/worker/former_rows.hpp"
 #include "connect/worker/output_survey.hpp"
+#include "connect/worker/partition_records.hpp"
 #include "connect/worker/transform_avro.hpp"
 #include "connect/worker/view_remains.hpp"
 #include "connect/worker/view_state.hpp"
@@ -79,7 +80,7 @@ class view_rehearsal {
     }
 
     read_result copy_state(const std::string& topic) {
-        auto access = topic_access_of(setup_, cluster_.cluster());
+        state::topic_access access{scan_access_of(setup_, cluster_.cluster())};
         if (const auto rules = cluster_.cluster().rules_of(topic, setup_.options->request_timeout))
             access.rules = *rules;
         auto peeked = state::peek_store(
@@ -132,12 +133,11 @@ class view_rehearsal {
                       headers};
         };
         const auto tail = std::max(next_offset, of.end_offset - sample_offsets);
-        for (const auto range :
-             {state::changelog_range{next_offset, tail}, {tail, of.end_offset}}) {
+        for (const auto range : {kafka::offset_range{next_offset, tail}, {tail, of.end_offset}}) {
             std::int64_t count = 0;
-            const auto read = state::scan_partition(
+            const auto read = kafka::scan_partition(
                 {of.topic, of.partition, range, is_stopping(), 0},
-                topic_access_of(setup_, cluster_.cluster()), [&](const kafka::message& message) {
+                scan_access_of(setup_, cluster_.cluster()), [&](const kafka::message& message) {
                     keep(message);
                     return ++count < sample_offsets;
                 });

@@ -58,7 +58,7 @@ std::expected<core::topic_list, run_end> topics_with_remains(
                            .group = group,
                            .send = {},
                            .is_stopping = [&] { return setup.control->is_ending(); }},
-                          topic_access_of(setup, cluster.cluster()), {{&data::row_topics_key, 1}});
+                          {scan_access_of(setup, cluster.cluster())}, {{&data::row_topics_key, 1}});
     if (!peeked && peeked.error().kind == state::store_errc::refused) return out;
     if (!peeked) return std::unexpected(store_failure_end(setup, peeked.error(), {}));
     if (peeked->entries.empty()) return out;

@@ -7,7 +7,7 @@
 #include "base/log.hpp"
 #include "base/time/clock.hpp"
 #include "connect/kafka/offsets.hpp"
-#include "connect/worker/group_reader.hpp"
+#include "connect/worker/partition_records.hpp"
 
 namespace weir::connect::worker {
 
@@ -25,17 +25,11 @@ std::vector<std::string> shared_outputs_of(const task_setup& setup) {
     return ask ? ask(setup.component->name) : setup.component->shared_outputs;
 }
 
-state::topic_access topic_access_of(const task_setup& setup, kafka::consumer& cluster) {
-    return {.cluster = cluster,
-            .reader = reader_options_of(setup, {}),
-            .client = setup.options->consumer};
-}
-
 std::expected<std::unique_ptr<state::durable_store>, run_end> restore_state(
     const task_setup& setup, view_output& output, kafka::consumer& cluster,
     std::function<bool()> is_stopping) {
     const auto group = group_of(setup);
-    auto access = topic_access_of(setup, cluster);
+    state::topic_access access{scan_access_of(setup, cluster)};
     if (const auto rules = output.writer().describe(state::state_topic_name(group)))
         access.rules = *rules;
     auto store = state::restore_store(
@@ -62,7 +56,7 @@ std::expected<bool, run_end> commit_reset_mark(const task_setup& setup, kafka::c
         if (done) done = writer.send({&record, 1}, 0);
         return done.has_value();
     };
-    auto access = topic_access_of(setup, cluster);
+    state::topic_access access{scan_access_of(setup, cluster)};
     if (const auto rules = writer.describe(topic)) access.rules = *rules;
     // A node that has no copy of the state gets none.
     const auto node_dir = setup.options->node_dir.string();
@@ -111,7 +105,7 @@ void find_former_name(const task_setup& setup, data::stateful_transform& transfo
         if (name == view.state_name()) continue;
         const auto peeked = state::peek_store(
             {.data_dir = {}, .group = "connect-" + name, .send = {}, .is_stopping = is_stopping},
-            topic_access_of(setup, cluster), {{&data::outputs_key, 1}, offsets_max});
+            {scan_access_of(setup, cluster)}, {{&data::outputs_key, 1}, offsets_max});
         if (peeked && !peeked->entries.empty())
             transform.compare_outputs(name, peeked->entries.begin()->second);
     }

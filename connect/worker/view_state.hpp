@@ -11,7 +11,6 @@ data::state_owner owner_of(const task_setup& setup);
 std::string reset_command(const task_setup& setup);
 // The outputs of a transform that another component writes too, as of now.
 std::vector<std::string> shared_outputs_of(const task_setup& setup);
-state::topic_access topic_access_of(const task_setup& setup, kafka::consumer& cluster);
 
 // `output` is open, so earlier writers have been fenced.
 std::expected<std::unique_ptr<state::durable_store>, run_end> restore_state(
