@@ -8,7 +8,7 @@
 #include "connect/kafka/offsets.hpp"
 #include "connect/worker/cut_input.hpp"
 #include "connect/worker/given_offsets.hpp"
-#include "connect/worker/sink_reader.hpp"
+#include "connect/worker/topic_ids.hpp"
 
 namespace weir::connect::worker {
 namespace {

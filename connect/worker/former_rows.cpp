@@ -10,7 +10,6 @@
 #include "base/time/clock.hpp"
 #include "connect/worker/group_offsets.hpp"
 #include "connect/worker/replay_problem.hpp"
-#include "connect/worker/sink_reader.hpp"
 #include "connect/worker/topic_patterns.hpp"
 #include "connect/worker/topic_watch.hpp"
 #include "connect/worker/unwrapped_remains.hpp"

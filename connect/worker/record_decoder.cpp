@@ -11,6 +11,7 @@
 #include "connect/pipeline/sink_steps.hpp"
 #include "connect/pipeline/step_facts.hpp"
 #include "connect/worker/plugin_task.hpp"
+#include "connect/worker/record_failure.hpp"
 #include "connect/worker/registry_wait.hpp"
 
 namespace weir::connect::worker {

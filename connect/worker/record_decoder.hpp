@@ -15,9 +15,10 @@
 #include "connect/converters/fill_values.hpp"
 #include "connect/converters/row_converter.hpp"
 #include "connect/data/schema.hpp"
+#include "connect/errors/dead_letter.hpp"
 #include "connect/kafka/consumer.hpp"
 #include "connect/worker/core/delete_pairs.hpp"
-#include "connect/worker/record_encoder.hpp"
+#include "connect/worker/record_tools.hpp"
 
 namespace weir::connect::worker {
 

@@ -8,6 +8,7 @@
 #include "connect/data/reload_headers.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
 #include "connect/worker/cut_record.hpp"
+#include "connect/worker/record_failure.hpp"
 
 namespace weir::connect::worker {
 namespace {

@@ -21,12 +21,6 @@
 
 namespace weir::connect::worker {
 
-inline std::unexpected<errors::failure> failed_at(errors::stage at, std::string class_name,
-                                                  std::string reason) {
-    return std::unexpected(errors::failure{
-        .at = at, .class_name = std::move(class_name), .reason = std::move(reason)});
-}
-
 class record_encoder {
   public:
     record_encoder(const task_setup& setup, record_tools tools, topic_writer& topics,

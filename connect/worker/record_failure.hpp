@@ -10,6 +10,12 @@ namespace weir::connect::worker {
 
 inline constexpr const char* how_to_skip = "; to skip such records, set dlq or tolerance = \"all\"";
 
+inline std::unexpected<errors::failure> failed_at(errors::stage at, std::string class_name,
+                                                  std::string reason) {
+    return std::unexpected(errors::failure{
+        .at = at, .class_name = std::move(class_name), .reason = std::move(reason)});
+}
+
 errors::origin origin_of(const task_setup& setup, const kafka::message& record);
 errors::failure put_failure(const task_setup& setup, const weir_result& result);
 

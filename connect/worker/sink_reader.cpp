@@ -1,10 +1,8 @@
 #include "connect/worker/sink_reader.hpp"
 
-#include <algorithm>
-
 #include "base/log.hpp"
 #include "base/time/clock.hpp"
-#include "connect/kafka/builtin/admin.hpp"
+#include "connect/worker/topic_ids.hpp"
 
 namespace weir::connect::worker {
 namespace {
@@ -31,25 +29,6 @@ sink_reader::sink_reader(const task_setup& setup, sink_plugin& plugin, dead_lett
                                          bool lost) { return close_partitions(what, lost); }}),
       plugin_(plugin),
       letters_(letters) {}
-
-// A topic that was deleted and made again has the same name and other records.
-read_result set_topic_ids(const task_setup& setup, std::span<weir_partition> of) {
-    if (!kafka::builtin::supports_admin(setup.options->client_settings)) return {};
-    std::vector<std::string> topics;
-    topics.reserve(of.size());
-    for (const auto& each : of)
-        topics.emplace_back(data::view(each.topic));
-    std::ranges::sort(topics);
-    topics.erase(std::ranges::unique(topics).begin(), topics.end());
-    const auto ids = kafka::builtin::admin(client_options_of(setup, "admin")).topic_ids(topics);
-    if (!ids) return std::unexpected(may_heal("cannot read the topics' ids: " + ids.error().text));
-    for (auto& each : of) {
-        const auto found = std::ranges::find(topics, data::view(each.topic));
-        const auto index = static_cast<std::size_t>(found - topics.begin());
-        each.topic_id = (*ids)[index];
-    }
-    return {};
-}
 
 read_result open_sink_partitions(const task_setup& setup, sink_plugin& plugin,
                                  std::span<weir_partition> given) {

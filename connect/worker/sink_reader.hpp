@@ -14,7 +14,6 @@ namespace weir::connect::worker {
 
 inline constexpr std::int64_t idle_put_ms = 1000;
 
-read_result set_topic_ids(const task_setup& setup, std::span<weir_partition> of);
 // Sets the topic ids and calls the connector's open(), repeating it while it returns WEIR_RETRY.
 read_result open_sink_partitions(const task_setup& setup, sink_plugin& plugin,
                                  std::span<weir_partition> given);

@@ -9,7 +9,7 @@
 #include "base/time/clock.hpp"
 #include "connect/kafka/builtin/admin.hpp"
 #include "connect/state/state_topic.hpp"
-#include "connect/worker/sink_reader.hpp"
+#include "connect/worker/topic_ids.hpp"
 #include "connect/worker/view_state.hpp"
 
 namespace weir::connect::worker {

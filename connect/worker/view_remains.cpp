@@ -9,7 +9,7 @@
 #include "base/text/numbers.hpp"
 #include "connect/data/column_types.hpp"
 #include "connect/worker/partition_records.hpp"
-#include "connect/worker/sink_reader.hpp"
+#include "connect/worker/topic_ids.hpp"
 #include "connect/worker/view_state.hpp"
 
 namespace weir::connect::worker {

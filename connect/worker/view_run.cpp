@@ -9,6 +9,7 @@
 #include "connect/worker/output_survey.hpp"
 #include "connect/worker/transform_warnings.hpp"
 #include "connect/worker/view_input.hpp"
+#include "connect/worker/view_output.hpp"
 #include "connect/worker/view_state.hpp"
 
 namespace weir::connect::worker {
@@ -74,8 +75,10 @@ class view_run {
         auto& client = input_.client();
         if (auto connected = client.connect(); !connected) return connected;
         if (auto opened = output_.open(); !opened) return opened;
-        auto store =
-            restore_state(setup_, output_, client.cluster(), [this] { return is_stopping(); });
+        auto store = restore_state(
+            setup_, output_.writer(), client.cluster(),
+            [this](auto key, auto value) { return output_.add_state(key, value); },
+            [this] { return is_stopping(); });
         if (!store) return std::unexpected(store.error());
         store_ = std::move(*store);
         const auto topics = client.list_topics();

@@ -7,6 +7,7 @@
 #include "base/log.hpp"
 #include "base/time/clock.hpp"
 #include "connect/kafka/offsets.hpp"
+#include "connect/worker/cut_writer.hpp"
 #include "connect/worker/partition_records.hpp"
 
 namespace weir::connect::worker {
@@ -26,19 +27,17 @@ std::vector<std::string> shared_outputs_of(const task_setup& setup) {
 }
 
 std::expected<std::unique_ptr<state::durable_store>, run_end> restore_state(
-    const task_setup& setup, view_output& output, kafka::consumer& cluster,
-    std::function<bool()> is_stopping) {
+    const task_setup& setup, topic_writer& writer, kafka::consumer& cluster,
+    state::record_function send, std::function<bool()> is_stopping) {
     const auto group = group_of(setup);
     state::topic_access access{scan_access_of(setup, cluster)};
-    if (const auto rules = output.writer().describe(state::state_topic_name(group)))
-        access.rules = *rules;
-    auto store = state::restore_store(
-        {.data_dir = setup.options->node_dir.string(),
-         .group = group,
-         .bytes_max = setup.component->state_bytes_max,
-         .send = [&output](auto key, auto value) { return output.add_state(key, value); },
-         .is_stopping = std::move(is_stopping)},
-        std::move(access));
+    if (const auto rules = writer.describe(state::state_topic_name(group))) access.rules = *rules;
+    auto store = state::restore_store({.data_dir = setup.options->node_dir.string(),
+                                       .group = group,
+                                       .bytes_max = setup.component->state_bytes_max,
+                                       .send = std::move(send),
+                                       .is_stopping = std::move(is_stopping)},
+                                      std::move(access));
     if (!store) return std::unexpected(store_failure_end(setup, store.error(), {}));
     return std::move(*store);
 }

@@ -1,8 +1,9 @@
 // view_state: opens the store of a stateful transform, describes it, and releases it.
 #pragma once
 
+#include "connect/data/stateful_transform.hpp"
 #include "connect/state/state_topic.hpp"
-#include "connect/worker/view_output.hpp"
+#include "connect/worker/topic_writer.hpp"
 
 namespace weir::connect::worker {
 
@@ -12,10 +13,10 @@ std::string reset_command(const task_setup& setup);
 // The outputs of a transform that another component writes too, as of now.
 std::vector<std::string> shared_outputs_of(const task_setup& setup);
 
-// `output` is open, so earlier writers have been fenced.
+// `writer` is open, so earlier writers have been fenced.
 std::expected<std::unique_ptr<state::durable_store>, run_end> restore_state(
-    const task_setup& setup, view_output& output, kafka::consumer& cluster,
-    std::function<bool()> is_stopping);
+    const task_setup& setup, topic_writer& writer, kafka::consumer& cluster,
+    state::record_function send, std::function<bool()> is_stopping);
 
 // Marks the state as reset, and commits the transaction of `writer`, which has fenced the view. For
 // stateless SQL the state also stops listing outputs with rows. False: the state topic is unusable,

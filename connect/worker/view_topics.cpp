@@ -8,7 +8,7 @@
 #include "base/text/glob.hpp"
 #include "base/time/clock.hpp"
 #include "connect/worker/core/lost_input.hpp"
-#include "connect/worker/sink_reader.hpp"
+#include "connect/worker/topic_ids.hpp"
 #include "connect/worker/view_state.hpp"
 
 namespace weir::connect::worker {
