@@ -21,7 +21,7 @@ set(folders base config broker/protocol broker/io broker/io/asio broker/log brok
             broker/security broker/rpc broker/server connect/sdk)
 if(PROJECT_IS_TOP_LEVEL OR WEIR_PROGRAM)
   list(APPEND folders broker/client connect/limits connect/data connect/converters connect/plugin
-       connect/pipeline connect/configs connect/kafka connect/errors connect/stores connect/state
+       connect/pipeline connect/configs connect/kafka connect/worker/errors connect/stores connect/worker/state
        connect/worker connect/offsets connect/changes connect/herder connect/http
        connect/migration connect/avro connect/registry/core connect/registry
        transforms/smt transforms/sql transforms/streams transforms/views

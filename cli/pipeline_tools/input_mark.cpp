@@ -4,7 +4,7 @@
 
 #include "connect/kafka/offsets.hpp"
 #include "connect/sdk/outcome.hpp"
-#include "connect/worker/topic_patterns.hpp"
+#include "connect/worker/topics/topic_patterns.hpp"
 
 namespace weir::cli::pipeline_tools {
 

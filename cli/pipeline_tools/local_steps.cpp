@@ -2,7 +2,7 @@
 
 #include "connect/kafka/record_views.hpp"
 #include "connect/registry/directory.hpp"
-#include "connect/worker/record_decoder.hpp"
+#include "connect/worker/sink/record_decoder.hpp"
 #include "transforms/smt/chain.hpp"
 
 namespace weir::cli::pipeline_tools {

@@ -5,7 +5,7 @@
 #include "base/json/value.hpp"
 #include "connect/plugin/component_settings.hpp"
 #include "connect/sdk/host_settings.hpp"
-#include "connect/worker/topic_patterns.hpp"
+#include "connect/worker/topics/topic_patterns.hpp"
 
 namespace weir::cli::pipeline_tools {
 namespace {

@@ -21,7 +21,7 @@
 #include "config/units.hpp"
 #include "connect/sdk/host_settings.hpp"
 #include "connect/sdk/outcome.hpp"
-#include "connect/worker/plugin_task.hpp"
+#include "connect/worker/task/plugin_task.hpp"
 
 namespace weir::cli::pipeline_tools {
 namespace {

@@ -5,7 +5,7 @@
 #include "base/text/glob.hpp"
 #include "cli/trace/steps.hpp"
 #include "connect/pipeline/reader.hpp"
-#include "connect/worker/topic_patterns.hpp"
+#include "connect/worker/topics/topic_patterns.hpp"
 
 namespace weir::cli::trace {
 namespace {

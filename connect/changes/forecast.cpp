@@ -14,10 +14,10 @@
 #include "connect/pipeline/reader_masks.hpp"
 #include "connect/pipeline/step_facts.hpp"
 #include "connect/pipeline/view_check.hpp"
-#include "connect/worker/captured_topics.hpp"
-#include "connect/worker/group_offsets.hpp"
-#include "connect/worker/state_owner.hpp"
-#include "connect/worker/view_plan.hpp"
+#include "connect/worker/source/captured_topics.hpp"
+#include "connect/worker/task/state_owner.hpp"
+#include "connect/worker/topics/group_offsets.hpp"
+#include "connect/worker/view/view_plan.hpp"
 
 namespace weir::connect::changes {
 namespace {

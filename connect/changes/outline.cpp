@@ -11,7 +11,7 @@
 #include "connect/pipeline/stale_readers.hpp"
 #include "connect/pipeline/step_facts.hpp"
 #include "connect/pipeline/view_check.hpp"
-#include "connect/state/durable_store.hpp"
+#include "connect/worker/state/durable_store.hpp"
 
 namespace weir::connect::changes {
 namespace {

@@ -3,7 +3,7 @@
 #include "connect/changes/connector_hooks.hpp"
 #include "connect/offsets/access.hpp"
 #include "connect/sdk/host_settings.hpp"
-#include "connect/worker/view_plan.hpp"
+#include "connect/worker/view/view_plan.hpp"
 
 namespace weir::connect::changes {
 

@@ -6,7 +6,7 @@
 #include "connect/offsets/source_offsets.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
 #include "connect/pipeline/view_check.hpp"
-#include "connect/worker/captured_topics.hpp"
+#include "connect/worker/source/captured_topics.hpp"
 
 namespace weir::connect::changes {
 namespace {

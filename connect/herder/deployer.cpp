@@ -7,7 +7,7 @@
 #include "base/log.hpp"
 #include "base/text/lists.hpp"
 #include "base/time/clock.hpp"
-#include "connect/worker/task_metrics.hpp"
+#include "connect/worker/task/task_metrics.hpp"
 
 namespace weir::connect::herder {
 namespace {

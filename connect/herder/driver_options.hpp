@@ -8,7 +8,7 @@
 #include "connect/configs/loader.hpp"
 #include "connect/herder/core/model.hpp"
 #include "connect/stores/absent_components.hpp"
-#include "connect/worker/worker_options.hpp"
+#include "connect/worker/task/worker_options.hpp"
 
 namespace weir::connect::herder {
 

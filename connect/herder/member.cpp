@@ -7,7 +7,7 @@
 #include "connect/kafka/builtin/security.hpp"
 #include "connect/limits/process_limits.hpp"
 #include "connect/stores/owner_store.hpp"
-#include "connect/worker/state_owner.hpp"
+#include "connect/worker/task/state_owner.hpp"
 
 namespace weir::connect::herder {
 namespace {

@@ -5,7 +5,7 @@
 #include "connect/herder/requests.hpp"
 #include "connect/pipeline/difference.hpp"
 #include "connect/stores/owner_store.hpp"
-#include "connect/worker/state_owner.hpp"
+#include "connect/worker/task/state_owner.hpp"
 
 namespace weir::connect::herder {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "connect/herder/shared_core.hpp"
 #include "connect/stores/compacted_log.hpp"
-#include "connect/worker/worker_options.hpp"
+#include "connect/worker/task/worker_options.hpp"
 
 namespace weir::connect::herder {
 

@@ -3,8 +3,8 @@
 #include "base/log.hpp"
 #include "connect/herder/member.hpp"
 #include "connect/kafka/builtin/admin.hpp"
-#include "connect/state/durable_store.hpp"
-#include "connect/worker/task_setup.hpp"
+#include "connect/worker/state/durable_store.hpp"
+#include "connect/worker/task/task_setup.hpp"
 
 namespace weir::connect::herder {
 namespace {

@@ -5,7 +5,7 @@
 #include "connect/herder/core/model.hpp"
 #include "connect/stores/compacted_log.hpp"
 #include "connect/stores/own_topic_watch.hpp"
-#include "connect/worker/worker_options.hpp"
+#include "connect/worker/task/worker_options.hpp"
 
 namespace weir::connect::herder {
 

@@ -3,7 +3,7 @@
 
 #include "connect/kafka/producer.hpp"
 #include "connect/offsets/offsets.hpp"
-#include "connect/worker/plugin_task.hpp"
+#include "connect/worker/task/plugin_task.hpp"
 
 namespace weir::connect::offsets {
 

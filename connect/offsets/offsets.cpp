@@ -5,7 +5,7 @@
 #include "connect/offsets/sink_offsets.hpp"
 #include "connect/offsets/source_offsets.hpp"
 #include "connect/stores/owner_store.hpp"
-#include "connect/worker/state_owner.hpp"
+#include "connect/worker/task/state_owner.hpp"
 
 namespace weir::connect::offsets {
 namespace {

@@ -10,7 +10,7 @@
 #include "base/json/value.hpp"
 #include "connect/offsets/failure.hpp"
 #include "connect/pipeline/pipeline.hpp"
-#include "connect/worker/worker_options.hpp"
+#include "connect/worker/task/worker_options.hpp"
 
 namespace weir::connect::offsets {
 

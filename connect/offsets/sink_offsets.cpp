@@ -8,8 +8,8 @@
 #include "connect/kafka/group_consumer.hpp"
 #include "connect/kafka/offsets.hpp"
 #include "connect/worker/core/commit_mark.hpp"
-#include "connect/worker/group_offsets.hpp"
-#include "connect/worker/sink_origin.hpp"
+#include "connect/worker/sink/sink_origin.hpp"
+#include "connect/worker/topics/group_offsets.hpp"
 
 namespace weir::connect::offsets {
 namespace {

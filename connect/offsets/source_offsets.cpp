@@ -5,8 +5,8 @@
 #include "connect/sdk/host_settings.hpp"
 #include "connect/stores/position_json.hpp"
 #include "connect/worker/core/table_topics.hpp"
-#include "connect/worker/given_offsets.hpp"
-#include "connect/worker/topic_maker.hpp"
+#include "connect/worker/topics/given_offsets.hpp"
+#include "connect/worker/topics/topic_maker.hpp"
 
 namespace weir::connect::offsets {
 namespace {

@@ -6,23 +6,28 @@ weir_library(weir_worker_core core/supervision.cpp core/offset_tracker.cpp core/
        core/table_topics.cpp core/offset_note.cpp core/change_lists.cpp
        core/row_comparison.cpp core/sql_stamp.cpp core/key_form.cpp
   LINK weir_base weir_json)
-weir_library(weir_worker plugin_task.cpp task_metrics.cpp used_topics.cpp
-  dead_letter_writer.cpp record_decoder.cpp record_encoder.cpp record_failure.cpp sink_reader.cpp
-  sink_run.cpp source_run.cpp source_writer.cpp group_reader.cpp record_limits.cpp topic_writer.cpp
-  transform_output.cpp transform_run.cpp queued_message.cpp event_chunk.cpp record_feed.cpp
-  cut_input.cpp cut_sink_run.cpp table_reader.cpp stream_reader.cpp view_input.cpp view_output.cpp
-  view_run.cpp mask_watch.cpp
-  COLD metrics.cpp task_setup.cpp topic_patterns.cpp worker.cpp lag_watch.cpp supervised_task.cpp
-       supervisor.cpp task_run.cpp component_hooks.cpp ownership.cpp orphan_fencer.cpp
-       topic_watch.cpp topic_subscription.cpp task_memory.cpp memory_budget.cpp given_offsets.cpp
-       group_offsets.cpp sink_origin.cpp cut_writer.cpp captured_topics.cpp sink_group.cpp
-       missing_inputs.cpp truncate_watch.cpp topic_ids.cpp
-       cut_input_queries.cpp snapshot_calls.cpp signal_topic.cpp
-       transform_warnings.cpp view_state.cpp view_topics.cpp task_figures.cpp
-       record_tools.cpp registry_wait.cpp task_admission.cpp transform_avro.cpp
-       output_survey.cpp view_plan.cpp view_remains.cpp replaced_rows.cpp
-       former_rows.cpp row_replay.cpp partition_records.cpp source_changes.cpp
-       state_owner.cpp delivery_marks.cpp partition_growth.cpp unwrapped_remains.cpp
-       output_growth.cpp replay_problem.cpp table_records.cpp takeover_keys.cpp key_notations.cpp
+weir_library(weir_worker cuts/cut_input.cpp cuts/queued_message.cpp sink/cut_sink_run.cpp
+  sink/mask_watch.cpp sink/record_decoder.cpp sink/sink_reader.cpp sink/sink_run.cpp
+  source/record_encoder.cpp source/source_run.cpp source/source_writer.cpp task/plugin_task.cpp
+  task/record_failure.cpp task/task_metrics.cpp task/used_topics.cpp topics/dead_letter_writer.cpp
+  topics/group_reader.cpp topics/record_limits.cpp topics/topic_writer.cpp
+  transform/transform_output.cpp transform/transform_run.cpp view/event_chunk.cpp
+  view/record_feed.cpp view/stream_reader.cpp view/table_reader.cpp view/view_input.cpp
+  view/view_output.cpp view/view_run.cpp
+  COLD component_hooks.cpp lag_watch.cpp metrics.cpp orphan_fencer.cpp supervised_task.cpp
+       supervisor.cpp task_admission.cpp task_run.cpp worker.cpp cuts/cut_input_queries.cpp
+       cuts/cut_writer.cpp cuts/partition_records.cpp sink/sink_group.cpp sink/sink_origin.cpp
+       source/captured_topics.cpp source/key_notations.cpp source/signal_topic.cpp
+       source/takeover_keys.cpp source/truncate_watch.cpp task/memory_budget.cpp task/ownership.cpp
+       task/record_tools.cpp task/registry_wait.cpp task/snapshot_calls.cpp task/state_owner.cpp
+       task/task_figures.cpp task/task_memory.cpp task/task_setup.cpp topics/delivery_marks.cpp
+       topics/given_offsets.cpp topics/group_offsets.cpp topics/missing_inputs.cpp
+       topics/table_records.cpp topics/topic_ids.cpp topics/topic_patterns.cpp
+       topics/topic_subscription.cpp topics/topic_watch.cpp transform/former_rows.cpp
+       transform/output_growth.cpp transform/partition_growth.cpp transform/replaced_rows.cpp
+       transform/replay_problem.cpp transform/row_replay.cpp transform/transform_avro.cpp
+       transform/transform_warnings.cpp transform/unwrapped_remains.cpp transform/view_remains.cpp
+       transform/view_state.cpp view/output_survey.cpp view/source_changes.cpp view/view_plan.cpp
+       view/view_topics.cpp
   LINK weir_worker_core weir_stores weir_errors weir_kafka_clients weir_plugin weir_column_types
        weir_base weir_converters weir_pipeline weir_state)

@@ -7,9 +7,9 @@
 #include "connect/pipeline/difference.hpp"
 #include "connect/pipeline/mask_reach.hpp"
 #include "connect/sdk/host_settings.hpp"
-#include "connect/worker/cut_writer.hpp"
-#include "connect/worker/former_rows.hpp"
-#include "connect/worker/view_state.hpp"
+#include "connect/worker/cuts/cut_writer.hpp"
+#include "connect/worker/transform/former_rows.hpp"
+#include "connect/worker/transform/view_state.hpp"
 
 namespace weir::connect::worker {
 namespace {

@@ -10,7 +10,7 @@
 #include <mutex>
 
 #include "connect/stores/component_store.hpp"
-#include "connect/worker/plugin_task.hpp"
+#include "connect/worker/task/plugin_task.hpp"
 #include "connect/worker/worker.hpp"
 
 namespace weir::connect::worker {

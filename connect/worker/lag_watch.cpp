@@ -5,8 +5,8 @@
 
 #include "connect/kafka/offsets.hpp"
 #include "connect/worker/core/sink_progress.hpp"
-#include "connect/worker/group_offsets.hpp"
-#include "connect/worker/topic_watch.hpp"
+#include "connect/worker/topics/group_offsets.hpp"
+#include "connect/worker/topics/topic_watch.hpp"
 
 namespace weir::connect::worker {
 namespace {

@@ -9,8 +9,8 @@
 
 #include "base/metrics.hpp"
 #include "connect/pipeline/pipeline.hpp"
-#include "connect/worker/memory_budget.hpp"
-#include "connect/worker/task_metrics.hpp"
+#include "connect/worker/task/memory_budget.hpp"
+#include "connect/worker/task/task_metrics.hpp"
 
 namespace weir::connect::worker {
 

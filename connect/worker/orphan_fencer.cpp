@@ -2,9 +2,9 @@
 
 #include "base/log.hpp"
 #include "connect/limits/threads.hpp"
-#include "connect/worker/ownership.hpp"
-#include "connect/worker/state_owner.hpp"
-#include "connect/worker/topic_writer.hpp"
+#include "connect/worker/task/ownership.hpp"
+#include "connect/worker/task/state_owner.hpp"
+#include "connect/worker/topics/topic_writer.hpp"
 
 namespace weir::connect::worker {
 namespace {

@@ -6,7 +6,7 @@
 #include <thread>
 #include <vector>
 
-#include "connect/worker/task_setup.hpp"
+#include "connect/worker/task/task_setup.hpp"
 #include "connect/worker/worker.hpp"
 
 namespace weir::connect::worker {

@@ -4,7 +4,7 @@
 
 #include "base/log.hpp"
 #include "base/time/clock.hpp"
-#include "connect/worker/plugin_task.hpp"
+#include "connect/worker/task/plugin_task.hpp"
 
 namespace weir::connect::worker {
 namespace {

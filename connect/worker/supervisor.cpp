@@ -1,5 +1,5 @@
 #include "connect/worker/supervisor.hpp"
-#include "connect/worker/memory_budget.hpp"
+#include "connect/worker/task/memory_budget.hpp"
 
 #include <algorithm>
 
@@ -7,10 +7,10 @@
 #include "base/log_levels.hpp"
 #include "base/time/clock.hpp"
 #include "connect/stores/position_store.hpp"
-#include "connect/worker/state_owner.hpp"
+#include "connect/worker/task/state_owner.hpp"
 #include "connect/worker/task_admission.hpp"
 #include "connect/worker/task_run.hpp"
-#include "connect/worker/topic_watch.hpp"
+#include "connect/worker/topics/topic_watch.hpp"
 
 namespace weir::connect::worker {
 namespace {

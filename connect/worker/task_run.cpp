@@ -5,9 +5,9 @@
 #include "base/time/clock.hpp"
 #include "connect/limits/process_limits.hpp"
 #include "connect/worker/component_hooks.hpp"
-#include "connect/worker/ownership.hpp"
-#include "connect/worker/sink_origin.hpp"
-#include "connect/worker/state_owner.hpp"
+#include "connect/worker/sink/sink_origin.hpp"
+#include "connect/worker/task/ownership.hpp"
+#include "connect/worker/task/state_owner.hpp"
 
 namespace weir::connect::worker {
 namespace {

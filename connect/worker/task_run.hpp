@@ -1,7 +1,7 @@
 // task_run: one run of a task of any kind, from its takeover and hooks to the log line of its end.
 #pragma once
 
-#include "connect/worker/task_setup.hpp"
+#include "connect/worker/task/task_setup.hpp"
 
 namespace weir::connect::worker {
 

@@ -16,9 +16,9 @@
 #include "base/metrics.hpp"
 #include "connect/pipeline/pipeline.hpp"
 #include "connect/worker/core/supervision.hpp"
-#include "connect/worker/snapshot_calls.hpp"
-#include "connect/worker/task_metrics.hpp"
-#include "connect/worker/worker_options.hpp"
+#include "connect/worker/task/snapshot_calls.hpp"
+#include "connect/worker/task/task_metrics.hpp"
+#include "connect/worker/task/worker_options.hpp"
 
 namespace weir::connect::worker {
 

@@ -3,7 +3,7 @@ foreach(folder base config broker/io broker/protocol broker/log broker/raft brok
                broker/replication broker/coordinator broker/network broker/api broker/server
                broker/rpc broker/client broker/security
                connect/abi connect/sdk connect/data connect/converters connect/plugin
-               connect/pipeline connect/kafka connect/errors connect/stores connect/state
+               connect/pipeline connect/kafka connect/worker/errors connect/stores connect/worker/state
                connect/configs connect/worker connect/herder connect/registry/core
                connect/limits
                connect/http transforms/smt transforms/sql transforms/streams transforms/views

@@ -6,7 +6,7 @@
 #include "base/text/glob.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
 #include "connect/pipeline/view_check.hpp"
-#include "connect/worker/topic_patterns.hpp"
+#include "connect/worker/topics/topic_patterns.hpp"
 
 namespace weir::cli::console {
 namespace {

@@ -2,8 +2,8 @@
 #include <benchmark/benchmark.h>
 
 #include "base/prng.hpp"
-#include "connect/state/durable_store.hpp"
-#include "connect/state/format.hpp"
+#include "connect/worker/state/durable_store.hpp"
+#include "connect/worker/state/format.hpp"
 
 namespace weir::connect::state {
 namespace {

@@ -6,7 +6,7 @@
 #include <future>
 
 #include "connect/stores/position_store.hpp"
-#include "connect/worker/topic_writer.hpp"
+#include "connect/worker/topics/topic_writer.hpp"
 #include "tests/unit/connect/worker/worker_fixture.hpp"
 
 namespace weir::connect::worker {

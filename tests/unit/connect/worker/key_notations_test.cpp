@@ -1,6 +1,6 @@
 // Goal: a sample of stored keys reveals another notation, and never a difference where there is
 // none. Method: keys as Connect's converters write them under each of Debezium's modes.
-#include "connect/worker/key_notations.hpp"
+#include "connect/worker/source/key_notations.hpp"
 
 #include <gtest/gtest.h>
 

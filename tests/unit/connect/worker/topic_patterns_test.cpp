@@ -1,6 +1,6 @@
 // Goal: patterns match what file names would, and nothing internal by accident. Method: the
 // subscriptions they become.
-#include "connect/worker/topic_patterns.hpp"
+#include "connect/worker/topics/topic_patterns.hpp"
 
 #include <gtest/gtest.h>
 

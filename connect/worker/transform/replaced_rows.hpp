@@ -1,0 +1,54 @@
+// replaced_rows: deletes the rows that a stateless transform has made of a table, when a truncate
+// event begins a new snapshot. Reports a problem where that is not possible. Belongs to the thread
+// of its run.
+//
+// The metadata of the committed offsets holds what it knows; see FORMAT.md.
+#pragma once
+
+#include "connect/data/row_retractor.hpp"
+#include "connect/worker/transform/former_rows.hpp"
+#include "connect/worker/transform/transform_output.hpp"
+
+namespace weir::connect::worker {
+
+class cut_input;
+
+class replaced_rows {
+  public:
+    // All arguments outlive it.
+    replaced_rows(const task_setup& setup, data::stream_transform& transform,
+                  transform_output& output, topic_writer& writer, former_rows& former);
+
+    read_result load(const group_reader::partitions& assigned);
+    // Before the records of a partition are taken.
+    void note_read(const core::partition_name& from, std::int64_t offset);
+    // Whether the last record that was taken is such a truncate.
+    bool take_truncate() { return transform_ != nullptr && transform_->take_snapshot_truncate(); }
+    // Commits several times, at the offset of the truncate. All earlier offsets must be committed.
+    write_result remove(const kafka::message& truncate, const kafka::membership& member);
+    // After a batch: reports a column that the SQL reads and its input has lost.
+    void follow_columns();
+    // Sets the metadata of offsets that are about to be committed.
+    void stamp(std::vector<kafka::group_offset>& offsets) const;
+
+  private:
+    struct note {
+        std::int64_t cleared_offset = 0;  // the records below it have no rows; -1: none was read
+        bool has_remains = false;
+    };
+
+    write_result retract(cut_input& cluster, const kafka::message& truncate,
+                         const kafka::membership& member);
+    write_result commit(const kafka::message& truncate, const kafka::membership& member);
+    void report() const;
+
+    const task_setup& setup_;
+    former_rows& former_;
+    data::row_retractor* transform_;  // null if it cannot take rows back
+    transform_output& output_;
+    topic_writer& writer_;
+    std::map<core::partition_name, note> notes_;
+    std::string lost_column_;  // the cause; empty if there is none
+};
+
+}  // namespace weir::connect::worker
