@@ -2,7 +2,7 @@ find_package(Python3 REQUIRED COMPONENTS Interpreter)
 set(archive ${CMAKE_CURRENT_BINARY_DIR}/page_archive.c)
 add_custom_command(OUTPUT ${archive}
   COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/embed.py
-          ${PROJECT_SOURCE_DIR}/connect/http/console ${archive}
+          ${PROJECT_SOURCE_DIR}/cli/console/page ${archive}
   DEPENDS embed.py DEPFILE ${archive}.d VERBATIM)
 add_library(weir_console_page STATIC ${archive})
 

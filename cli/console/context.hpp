@@ -7,13 +7,13 @@
 #include "broker/server/node.hpp"
 #include "cli/pipeline_tools/topic_reader.hpp"
 #include "connect/herder/declarations.hpp"
-#include "connect/http/rest/handlers.hpp"
-#include "connect/http/rest/responses.hpp"
 #include "connect/pipeline/pipeline.hpp"
+#include "connect/rest/handlers.hpp"
+#include "connect/rest/responses.hpp"
 
 namespace weir::cli::console {
 
-namespace rest = connect::http::rest;
+namespace rest = connect::rest;
 using connect::http::error_response;
 using connect::http::request;
 using connect::http::response;

@@ -1,4 +1,4 @@
-// page_files: serves the files of connect/http/console, which embed.py puts into the program.
+// page_files: serves the files of cli/console/page, which embed.py puts into the program.
 #pragma once
 
 #include "connect/http/router.hpp"

@@ -8,7 +8,7 @@
 #include "cli/console/pipeline/handlers.hpp"
 #include "cli/console/pipeline/monitor.hpp"
 #include "cli/console/session.hpp"
-#include "connect/http/rest/openapi.hpp"
+#include "connect/rest/openapi.hpp"
 
 namespace weir::cli::console {
 namespace {

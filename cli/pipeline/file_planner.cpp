@@ -7,13 +7,13 @@
 #include "base/text/ascii.hpp"
 #include "base/text/constant_time.hpp"
 #include "cli/pipeline/loading.hpp"
-#include "connect/http/rest/responses.hpp"
+#include "connect/rest/responses.hpp"
 #include "connect/stores/private_file.hpp"
 
 namespace weir::cli {
 namespace {
 
-namespace rest = connect::http::rest;
+namespace rest = connect::rest;
 
 std::vector<std::string> texts_of(const std::vector<weir::config::problem>& problems) {
     std::vector<std::string> out;

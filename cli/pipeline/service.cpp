@@ -12,14 +12,14 @@
 #include "cli/pipeline/worker_setup.hpp"
 #include "config/http_config.hpp"
 #include "connect/herder/topic_access.hpp"
-#include "connect/http/rest/routes.hpp"
 #include "connect/limits/timed_call.hpp"
 #include "connect/pipeline/difference.hpp"
+#include "connect/rest/routes.hpp"
 
 namespace weir::cli {
 namespace {
 
-namespace rest = connect::http::rest;
+namespace rest = connect::rest;
 
 rest::backend backend_of(connect::herder::herder& herder, connect::herder::member& member,
                          broker::node* node) {

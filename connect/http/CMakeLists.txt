@@ -1,5 +1,4 @@
 add_subdirectory(client)
-add_subdirectory(rest)
 
 find_package(Boost 1.81 REQUIRED)
 find_package(Threads REQUIRED)

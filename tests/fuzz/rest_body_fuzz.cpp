@@ -4,9 +4,9 @@
 #include <algorithm>
 
 #include "base/text/ascii.hpp"
-#include "connect/http/rest/bodies.hpp"
-#include "connect/http/rest/responses.hpp"
 #include "connect/offsets/offsets_json.hpp"
+#include "connect/rest/bodies.hpp"
+#include "connect/rest/responses.hpp"
 #include "connect/stores/position_json.hpp"
 #include "tests/fuzz/target.hpp"
 
@@ -45,7 +45,7 @@ std::vector<base::bytes> seeds() {
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     using namespace weir;
-    using namespace connect::http::rest;
+    using namespace connect::rest;
     fuzz::input in(data, size);
     const auto bytes = in.take_rest();
     const auto text = base::as_text(bytes);

@@ -12,7 +12,7 @@ from pipeline_process import weir
 from tier import FULL
 from workers import SECONDS, KafkaNode, Rest, Worker, Workers, basic_login
 
-PAGE = pathlib.Path(__file__).parent / "../../connect/http/console"
+PAGE = pathlib.Path(__file__).parent / "../../cli/console/page"
 SINK = '[sink.hole]\ntype = "blackhole"\nfrom = ["shop.open", "shop.hidden"]\n'
 TRANSFORM = """[transform.loud]
 sql = 'SELECT upper(note) AS note FROM "shop.open"'

@@ -10,7 +10,7 @@ import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 PREFIX = "/tools/weir"
-SOURCE = pathlib.Path(__file__).resolve().parents[2] / "connect/http/console"
+SOURCE = pathlib.Path(__file__).resolve().parents[2] / "cli/console/page"
 SERVES_SOURCE = os.environ.get("WEIR_CONSOLE_SOURCE") == "1"
 HOP_HEADERS = {"connection", "content-length", "transfer-encoding"}
 

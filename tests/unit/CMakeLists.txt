@@ -5,7 +5,7 @@ foreach(folder base config broker/io broker/protocol broker/log broker/raft brok
                connect/abi connect/sdk connect/data connect/converters connect/plugin
                connect/pipeline connect/kafka connect/worker/errors connect/stores connect/worker/state
                connect/configs connect/worker connect/herder connect/registry/core
-               connect/limits
+               connect/limits connect/rest
                connect/http transforms/smt transforms/sql transforms/streams transforms/views
                connectors/file connectors/generator
                connectors/http connectors/prometheus connectors/postgres cli/tools

@@ -1,7 +1,6 @@
 weir_test(http_test
   access_test.cpp
   proxy_test.cpp
-  rest_test.cpp
   router_test.cpp
   server_test.cpp
   LINK weir_rest)

@@ -6,11 +6,11 @@
 #include "base/text/ascii.hpp"
 #include "base/text/lists.hpp"
 #include "connect/configs/definitions.hpp"
-#include "connect/http/rest/bodies.hpp"
-#include "connect/http/rest/handlers.hpp"
-#include "connect/http/rest/responses.hpp"
+#include "connect/rest/bodies.hpp"
+#include "connect/rest/handlers.hpp"
+#include "connect/rest/responses.hpp"
 
-namespace weir::connect::http::rest {
+namespace weir::connect::rest {
 namespace {
 
 using configs::key_definition;
@@ -134,4 +134,4 @@ response validate_config(const backend& from, const request& asked) {
         *class_name, configs::connector_keys(*plugin, body->config, *options), std::move(checked)));
 }
 
-}  // namespace weir::connect::http::rest
+}  // namespace weir::connect::rest

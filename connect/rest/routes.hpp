@@ -9,7 +9,14 @@
 #include "connect/herder/herder.hpp"
 #include "connect/http/router.hpp"
 
-namespace weir::connect::http::rest {
+namespace weir::connect::rest {
+
+using http::access;
+using http::lane;
+using http::request;
+using http::response;
+using http::route;
+using http::text_pairs;
 
 enum class probe : std::uint8_t { health, ready, cluster_ready };
 
@@ -34,4 +41,4 @@ struct backend {
 
 std::vector<route> routes(backend from);
 
-}  // namespace weir::connect::http::rest
+}  // namespace weir::connect::rest

@@ -6,16 +6,19 @@
 #include <thread>
 
 #include "base/log_levels.hpp"
-#include "connect/http/rest/bodies.hpp"
-#include "connect/http/rest/routes.hpp"
 #include "connect/http/target.hpp"
+#include "connect/rest/bodies.hpp"
+#include "connect/rest/routes.hpp"
 
-namespace weir::connect::http::rest {
+namespace weir::connect::rest {
 namespace {
 
 using herder::connector_view;
 using herder::errc;
 using herder::result;
+using http::error_response;
+using http::parse_target;
+using http::router;
 
 struct fake_herder : herder::herder {
     using name_ref = const std::string&;
@@ -307,4 +310,4 @@ TEST_F(rest_api, a_thread_logs_at_the_level_of_its_connector) {
 }
 
 }  // namespace
-}  // namespace weir::connect::http::rest
+}  // namespace weir::connect::rest

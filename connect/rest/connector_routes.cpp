@@ -5,11 +5,11 @@
 #include "base/text/numbers.hpp"
 #include "connect/configs/definitions.hpp"
 #include "connect/http/client/url.hpp"
-#include "connect/http/rest/bodies.hpp"
-#include "connect/http/rest/handlers.hpp"
-#include "connect/http/rest/responses.hpp"
+#include "connect/rest/bodies.hpp"
+#include "connect/rest/handlers.hpp"
+#include "connect/rest/responses.hpp"
 
-namespace weir::connect::http::rest {
+namespace weir::connect::rest {
 namespace {
 
 using herder::errc;
@@ -50,7 +50,7 @@ std::string location_of(const request& asked, const std::string& name) {
     if (const auto host = asked.header("host"); host && !host->empty())
         out.append(asked.is_encrypted ? "https://" : "http://").append(*host);
     out += "/connectors/";
-    client::percent_encode(name, out);
+    http::client::percent_encode(name, out);
     return out;
 }
 
@@ -277,4 +277,4 @@ response start_snapshot(const backend& from, const request& asked) {
     return call_snapshot(from, asked, asked.body);
 }
 
-}  // namespace weir::connect::http::rest
+}  // namespace weir::connect::rest

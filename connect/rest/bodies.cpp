@@ -1,4 +1,4 @@
-#include "connect/http/rest/bodies.hpp"
+#include "connect/rest/bodies.hpp"
 
 #include <fmt/format.h>
 
@@ -8,7 +8,7 @@
 #include "base/json/scanner.hpp"
 #include "base/text/utf8.hpp"
 
-namespace weir::connect::http::rest {
+namespace weir::connect::rest {
 namespace {
 
 using base::json::scanner;
@@ -172,4 +172,4 @@ const std::string* value_of(const herder::text_pairs& pairs, std::string_view ke
     return nullptr;
 }
 
-}  // namespace weir::connect::http::rest
+}  // namespace weir::connect::rest

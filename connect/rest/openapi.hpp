@@ -8,9 +8,9 @@
 
 #include <span>
 
-#include "connect/http/rest/handlers.hpp"
+#include "connect/rest/handlers.hpp"
 
-namespace weir::connect::http::rest {
+namespace weir::connect::rest {
 
 struct operation {
     std::string_view method;
@@ -27,4 +27,4 @@ struct operation {
 
 std::string openapi_document(std::span<const operation> operations, std::string_view version);
 
-}  // namespace weir::connect::http::rest
+}  // namespace weir::connect::rest

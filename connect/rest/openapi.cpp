@@ -1,13 +1,13 @@
-#include "connect/http/rest/openapi.hpp"
+#include "connect/rest/openapi.hpp"
 
 #include <array>
 #include <utility>
 
 #include "base/text/ascii.hpp"
 #include "base/text/lists.hpp"
-#include "connect/http/rest/responses.hpp"
+#include "connect/rest/responses.hpp"
 
-namespace weir::connect::http::rest {
+namespace weir::connect::rest {
 namespace {
 
 struct typed_name {
@@ -196,4 +196,4 @@ std::string openapi_document(std::span<const operation> operations, std::string_
     return out;
 }
 
-}  // namespace weir::connect::http::rest
+}  // namespace weir::connect::rest

@@ -1,9 +1,9 @@
 // POST /plan and POST /connectors/NAME/reset.
-#include "connect/http/rest/bodies.hpp"
-#include "connect/http/rest/handlers.hpp"
-#include "connect/http/rest/responses.hpp"
+#include "connect/rest/bodies.hpp"
+#include "connect/rest/handlers.hpp"
+#include "connect/rest/responses.hpp"
 
-namespace weir::connect::http::rest {
+namespace weir::connect::rest {
 namespace {
 
 response plan_response(const herder::result<changes::plan>& plan) {
@@ -40,4 +40,4 @@ response reset_connector(const backend& from, const request& asked) {
     return plan_response(from.connectors.reset(asked.parameters.front(), is_dry_run));
 }
 
-}  // namespace weir::connect::http::rest
+}  // namespace weir::connect::rest

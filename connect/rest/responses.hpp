@@ -6,7 +6,12 @@
 #include "connect/herder/views.hpp"
 #include "connect/http/message.hpp"
 
-namespace weir::connect::http::rest {
+namespace weir::connect::rest {
+
+using http::error_response;
+using http::request;
+using http::response;
+using http::text_pairs;
 
 using json = base::json::value;
 
@@ -35,4 +40,4 @@ json status_json(const herder::connector_view& connector, status_form form = sta
 // Adds a member to the text of an object, such as "{}". Unlike json::set(), it does not search.
 void append_member(std::string& object, std::string_view name, const json& content);
 
-}  // namespace weir::connect::http::rest
+}  // namespace weir::connect::rest

@@ -9,7 +9,7 @@
 
 #include "connect/herder/herder.hpp"
 
-namespace weir::connect::http::rest {
+namespace weir::connect::rest {
 
 inline constexpr std::size_t body_depth_max = 16;
 inline constexpr std::size_t config_keys_max = 1000;
@@ -33,4 +33,4 @@ parsed<herder::put_request> parse_creation(std::string_view body);
 // Null if the key is missing.
 const std::string* value_of(const herder::text_pairs& pairs, std::string_view key);
 
-}  // namespace weir::connect::http::rest
+}  // namespace weir::connect::rest

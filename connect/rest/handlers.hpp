@@ -2,9 +2,9 @@
 // routes.cpp the Content-Type. Clients match some of Connect's messages, so these are kept exactly.
 #pragma once
 
-#include "connect/http/rest/routes.hpp"
+#include "connect/rest/routes.hpp"
 
-namespace weir::connect::http::rest {
+namespace weir::connect::rest {
 
 // The release of Kafka Connect whose API is served. Clients enable features by it.
 inline constexpr std::string_view connect_version = "4.3.1";
@@ -32,4 +32,4 @@ route_handler get_plugins, get_plugin_keys, validate_config;
 // logger_routes.cpp
 route_handler get_loggers, get_logger, put_logger;
 
-}  // namespace weir::connect::http::rest
+}  // namespace weir::connect::rest

@@ -1,8 +1,8 @@
-#include "connect/http/rest/responses.hpp"
+#include "connect/rest/responses.hpp"
 
 #include "base/text/ascii.hpp"
 
-namespace weir::connect::http::rest {
+namespace weir::connect::rest {
 namespace {
 
 // Proxies commonly accept 4 KiB of response headers.
@@ -143,4 +143,4 @@ void append_member(std::string& object, std::string_view name, const json& conte
     object.append(":").append(content.dump()).append("}");
 }
 
-}  // namespace weir::connect::http::rest
+}  // namespace weir::connect::rest

@@ -1,8 +1,8 @@
 // The routes about this worker and its cluster.
-#include "connect/http/rest/handlers.hpp"
-#include "connect/http/rest/responses.hpp"
+#include "connect/rest/handlers.hpp"
+#include "connect/rest/responses.hpp"
 
-namespace weir::connect::http::rest {
+namespace weir::connect::rest {
 namespace {
 
 std::string trouble_of(const backend& from, probe kind) {
@@ -106,4 +106,4 @@ response get_export(const backend& from, const request&) {
     return text ? text_response(std::move(*text)) : failure_response(text.error());
 }
 
-}  // namespace weir::connect::http::rest
+}  // namespace weir::connect::rest

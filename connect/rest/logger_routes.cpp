@@ -4,11 +4,11 @@
 #include "base/log_levels.hpp"
 #include "base/text/ascii.hpp"
 #include "base/time/clock.hpp"
-#include "connect/http/rest/bodies.hpp"
-#include "connect/http/rest/handlers.hpp"
-#include "connect/http/rest/responses.hpp"
+#include "connect/rest/bodies.hpp"
+#include "connect/rest/handlers.hpp"
+#include "connect/rest/responses.hpp"
 
-namespace weir::connect::http::rest {
+namespace weir::connect::rest {
 namespace {
 
 std::string logger_name(const request& asked) {
@@ -89,4 +89,4 @@ response put_logger(const backend& from, const request& asked) {
     return out;
 }
 
-}  // namespace weir::connect::http::rest
+}  // namespace weir::connect::rest

@@ -1,13 +1,13 @@
-#include "connect/http/rest/routes.hpp"
+#include "connect/rest/routes.hpp"
 
 #include <array>
 #include <memory>
 
 #include "base/log.hpp"
 #include "base/text/ascii.hpp"
-#include "connect/http/rest/openapi.hpp"
+#include "connect/rest/openapi.hpp"
 
-namespace weir::connect::http::rest {
+namespace weir::connect::rest {
 namespace {
 
 route_handler get_openapi;
@@ -157,4 +157,4 @@ std::vector<route> routes(backend from) {
     return out;
 }
 
-}  // namespace weir::connect::http::rest
+}  // namespace weir::connect::rest
