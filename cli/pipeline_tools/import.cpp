@@ -1,5 +1,5 @@
 // weir import: prints connectors of Kafka Connect as a pipeline file.
-#include "connect/migration/import.hpp"
+#include "connect/configs/migration/import.hpp"
 
 #include <fmt/format.h>
 
@@ -15,7 +15,7 @@
 #include "cli/pipeline_tools/running_connect.hpp"
 #include "cli/pipeline_tools/text_form.hpp"
 #include "cli/pipeline_tools/verbs.hpp"
-#include "connect/migration/worker_file.hpp"
+#include "connect/configs/migration/worker_file.hpp"
 
 namespace weir::cli::pipeline_tools {
 namespace {

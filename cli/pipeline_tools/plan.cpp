@@ -10,7 +10,7 @@
 #include "cli/pipeline_tools/plan_text.hpp"
 #include "cli/pipeline_tools/text_form.hpp"
 #include "cli/pipeline_tools/verbs.hpp"
-#include "connect/changes/plan.hpp"
+#include "connect/herder/changes/plan.hpp"
 
 namespace weir::cli::pipeline_tools {
 namespace {

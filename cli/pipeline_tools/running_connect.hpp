@@ -2,7 +2,7 @@
 // Sends only GET requests, and blocks.
 #pragma once
 
-#include "connect/migration/saved_connectors.hpp"
+#include "connect/configs/migration/saved_connectors.hpp"
 
 namespace weir::cli::pipeline_tools {
 

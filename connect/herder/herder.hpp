@@ -9,7 +9,7 @@
 #include <optional>
 
 #include "base/metrics.hpp"
-#include "connect/changes/plan.hpp"
+#include "connect/herder/changes/plan.hpp"
 #include "connect/herder/error.hpp"
 #include "connect/herder/views.hpp"
 #include "connect/pipeline/reader.hpp"

@@ -1,7 +1,7 @@
 #include <fmt/format.h>
 
 #include "base/text/lists.hpp"
-#include "connect/changes/shared_outputs.hpp"
+#include "connect/herder/changes/shared_outputs.hpp"
 #include "connect/herder/requests.hpp"
 #include "connect/limits/timed_call.hpp"
 #include "connect/pipeline/difference.hpp"

@@ -2,7 +2,7 @@
 // Implemented in the files *_requests.cpp.
 #pragma once
 
-#include "connect/changes/forecast.hpp"
+#include "connect/herder/changes/forecast.hpp"
 #include "connect/herder/herder.hpp"
 #include "connect/herder/member.hpp"
 

@@ -2,8 +2,8 @@
 
 #include "base/log.hpp"
 #include "base/text/lists.hpp"
-#include "connect/changes/reset.hpp"
-#include "connect/changes/shared_topics.hpp"
+#include "connect/herder/changes/reset.hpp"
+#include "connect/herder/changes/shared_topics.hpp"
 #include "connect/herder/requests.hpp"
 #include "connect/limits/timed_call.hpp"
 

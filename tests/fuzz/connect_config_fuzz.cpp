@@ -6,8 +6,8 @@
 
 #include "base/text/lists.hpp"
 #include "connect/configs/connector_classes.hpp"
-#include "connect/migration/import.hpp"
-#include "connect/migration/worker_file.hpp"
+#include "connect/configs/migration/import.hpp"
+#include "connect/configs/migration/worker_file.hpp"
 #include "tests/fuzz/target.hpp"
 #include "transforms/smt/chain.hpp"
 

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "base/text/ascii.hpp"
-#include "connect/offsets/offsets_json.hpp"
+#include "connect/herder/offsets/offsets_json.hpp"
 #include "connect/rest/bodies.hpp"
 #include "connect/rest/responses.hpp"
 #include "connect/stores/position_json.hpp"

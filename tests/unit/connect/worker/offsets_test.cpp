@@ -1,8 +1,8 @@
 // Goal: the offsets of a connector without hooks can be changed, and a task that still runs cannot
 // undo that. Method: the fixture's source, whose worker does not know of the change.
-#include "connect/offsets/offsets.hpp"
+#include "connect/herder/offsets/offsets.hpp"
 
-#include "connect/offsets/offsets_json.hpp"
+#include "connect/herder/offsets/offsets_json.hpp"
 #include "tests/unit/connect/worker/worker_fixture.hpp"
 
 namespace weir::connect::worker {
