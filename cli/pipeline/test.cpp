@@ -7,7 +7,7 @@
 #include "cli/pipeline/loading.hpp"
 #include "cli/pipeline/test_run.hpp"
 #include "cli/pipeline_tools/option_table.hpp"
-#include "transforms/sql/json_value.hpp"
+#include "transforms/sql/values/json_value.hpp"
 
 namespace weir::cli {
 namespace {

@@ -14,7 +14,7 @@
 #include "connect/data/column_types.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
 #include "connect/pipeline/view_check.hpp"
-#include "transforms/sql/column_decoder.hpp"
+#include "transforms/sql/records/column_decoder.hpp"
 #include "transforms/views/view_transform.hpp"
 
 namespace weir::cli {

@@ -7,7 +7,7 @@
 #include "base/json/value.hpp"
 #include "base/text/ascii.hpp"
 #include "base/text/numbers.hpp"
-#include "transforms/sql/column_decoder.hpp"
+#include "transforms/sql/records/column_decoder.hpp"
 
 namespace weir::cli {
 namespace {

@@ -8,7 +8,7 @@
 #include "cli/pipeline_tools/command.hpp"
 #include "cli/pipeline_tools/job_mode.hpp"
 #include "cli/pipeline_tools/text_form.hpp"
-#include "transforms/sql/characters.hpp"
+#include "transforms/sql/values/characters.hpp"
 
 namespace weir::cli::pipeline_tools {
 namespace {

@@ -8,9 +8,9 @@
 #include "base/text/csv.hpp"
 #include "base/text/utf8.hpp"
 #include "cli/pipeline_tools/text_form.hpp"
-#include "transforms/sql/characters.hpp"
-#include "transforms/sql/function_table.hpp"
-#include "transforms/sql/json_value.hpp"
+#include "transforms/sql/functions/function_table.hpp"
+#include "transforms/sql/values/characters.hpp"
+#include "transforms/sql/values/json_value.hpp"
 
 namespace weir::cli::pipeline_tools {
 namespace {

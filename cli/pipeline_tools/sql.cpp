@@ -18,7 +18,7 @@
 #include "cli/tools/console/stop_signals.hpp"
 #include "connect/kafka/offsets.hpp"
 #include "connect/kafka/record_views.hpp"
-#include "transforms/sql/parser.hpp"
+#include "transforms/sql/syntax/parser.hpp"
 #include "transforms/views/view_transform.hpp"
 
 namespace weir::cli::pipeline_tools {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "transforms/sql/column_decoder.hpp"
+#include "transforms/sql/records/column_decoder.hpp"
 
 namespace weir::cli::pipeline_tools {
 

@@ -6,10 +6,10 @@
 #include <ranges>
 #include <string>
 
-#include "transforms/sql/binder.hpp"
-#include "transforms/sql/function_table.hpp"
-#include "transforms/sql/parser.hpp"
+#include "transforms/sql/binding/binder.hpp"
+#include "transforms/sql/functions/function_table.hpp"
 #include "transforms/sql/program.hpp"
+#include "transforms/sql/syntax/parser.hpp"
 
 namespace {
 

@@ -5,7 +5,7 @@
 #include "base/json/value.hpp"
 #include "connect/data/column_types.hpp"
 #include "connect/data/memory_store.hpp"
-#include "transforms/sql/json_value.hpp"
+#include "transforms/sql/values/json_value.hpp"
 #include "transforms/views/view_transform.hpp"
 
 namespace weir::transforms::views {

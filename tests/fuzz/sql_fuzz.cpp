@@ -2,8 +2,8 @@
 // in the query, or rows, or an error of the record. Input: the query up to a zero byte, then the
 // record's value.
 #include "tests/fuzz/target.hpp"
-#include "transforms/sql/parser.hpp"
 #include "transforms/sql/query.hpp"
+#include "transforms/sql/syntax/parser.hpp"
 
 namespace weir::fuzz {
 

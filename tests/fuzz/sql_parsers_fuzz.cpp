@@ -3,8 +3,8 @@
 // gives null exactly when it fails. An address that is printed reads back as the same value.
 #include "base/text/utf8.hpp"
 #include "tests/fuzz/target.hpp"
-#include "transforms/sql/function_table.hpp"
-#include "transforms/sql/json_value.hpp"
+#include "transforms/sql/functions/function_table.hpp"
+#include "transforms/sql/values/json_value.hpp"
 
 namespace weir::fuzz {
 namespace {

@@ -7,11 +7,11 @@
 #include <cmath>
 #include <unordered_set>
 
-#include "transforms/sql/decimal.hpp"
+#include "transforms/sql/functions/resolution.hpp"
 #include "transforms/sql/functions/time_results.hpp"
-#include "transforms/sql/json_value.hpp"
-#include "transforms/sql/resolution.hpp"
-#include "transforms/sql/size_limits.hpp"
+#include "transforms/sql/values/decimal.hpp"
+#include "transforms/sql/values/json_value.hpp"
+#include "transforms/sql/values/size_limits.hpp"
 
 namespace weir::transforms::sql {
 namespace {

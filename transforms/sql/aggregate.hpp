@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "transforms/sql/stored_value.hpp"
+#include "transforms/sql/values/stored_value.hpp"
 
 namespace weir::transforms::sql {
 

@@ -6,8 +6,8 @@
 #include <span>
 #include <vector>
 
-#include "transforms/sql/function.hpp"
 #include "transforms/sql/member_sample.hpp"
+#include "transforms/sql/values/function.hpp"
 
 namespace weir::transforms::sql {
 

@@ -7,9 +7,9 @@
 #include <span>
 #include <vector>
 
-#include "transforms/sql/datum.hpp"
-#include "transforms/sql/function.hpp"
-#include "transforms/sql/type.hpp"
+#include "transforms/sql/values/datum.hpp"
+#include "transforms/sql/values/function.hpp"
+#include "transforms/sql/values/type.hpp"
 
 namespace weir::transforms::sql {
 

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "transforms/sql/name_suggestion.hpp"
+#include "transforms/sql/syntax/name_suggestion.hpp"
 
 namespace weir::transforms::sql {
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "transforms/sql/json_value.hpp"
-#include "transforms/sql/problem.hpp"
+#include "transforms/sql/syntax/problem.hpp"
+#include "transforms/sql/values/json_value.hpp"
 
 namespace weir::transforms::sql {
 

@@ -4,9 +4,9 @@
 #include <limits>
 
 #include "base/text/ascii.hpp"
-#include "transforms/sql/decimal.hpp"
 #include "transforms/sql/derived_value.hpp"
-#include "transforms/sql/failed_value.hpp"
+#include "transforms/sql/values/decimal.hpp"
+#include "transforms/sql/values/failed_value.hpp"
 
 namespace weir::transforms::sql {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "transforms/sql/result_rows.hpp"
-#include "transforms/sql/row_source.hpp"
+#include "transforms/sql/binding/result_rows.hpp"
+#include "transforms/sql/binding/row_source.hpp"
 
 namespace weir::transforms::sql {
 namespace {

@@ -11,10 +11,10 @@
 #include <string>
 #include <vector>
 
-#include "transforms/sql/problem.hpp"
-#include "transforms/sql/record_row.hpp"
+#include "transforms/sql/records/record_row.hpp"
 #include "transforms/sql/result_column.hpp"
-#include "transforms/sql/syntax.hpp"
+#include "transforms/sql/syntax/problem.hpp"
+#include "transforms/sql/syntax/syntax.hpp"
 
 namespace weir::transforms::sql {
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "transforms/sql/type.hpp"
+#include "transforms/sql/values/type.hpp"
 
 namespace weir::transforms::sql {
 

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "transforms/sql/failed_value.hpp"
+#include "transforms/sql/values/failed_value.hpp"
 
 namespace weir::transforms::sql {
 namespace {

@@ -6,8 +6,8 @@
 #include <memory>
 
 #include "transforms/sql/derived_value.hpp"
-#include "transforms/sql/problem.hpp"
 #include "transforms/sql/program.hpp"
+#include "transforms/sql/syntax/problem.hpp"
 
 namespace weir::transforms::sql {
 

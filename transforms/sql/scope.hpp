@@ -7,7 +7,7 @@
 #include <string>
 
 #include "transforms/sql/expression.hpp"
-#include "transforms/sql/problem.hpp"
+#include "transforms/sql/syntax/problem.hpp"
 
 namespace weir::transforms::sql {
 

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "transforms/sql/function_table.hpp"
+#include "transforms/sql/functions/function_table.hpp"
 #include "transforms/streams/marked_key.hpp"
 #include "transforms/streams/output_headers.hpp"
 

@@ -6,8 +6,8 @@
 
 #include "base/text/avro_name.hpp"
 #include "connect/data/decimal.hpp"
-#include "transforms/sql/decimal.hpp"
-#include "transforms/sql/moment.hpp"
+#include "transforms/sql/values/decimal.hpp"
+#include "transforms/sql/values/moment.hpp"
 
 namespace weir::transforms::streams {
 namespace {

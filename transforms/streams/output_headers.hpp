@@ -1,7 +1,7 @@
 // output_headers: the headers of a result: those that AS _headers sets, and the types header. Pure.
 #pragma once
 
-#include "transforms/sql/record_row.hpp"
+#include "transforms/sql/records/record_row.hpp"
 
 namespace weir::transforms::streams {
 

@@ -4,7 +4,7 @@
 
 #include <array>
 
-#include "transforms/sql/row_source.hpp"
+#include "transforms/sql/binding/row_source.hpp"
 
 namespace weir::transforms::streams {
 

@@ -9,8 +9,8 @@
 #include "base/text/glob.hpp"
 #include "connect/data/reload_headers.hpp"
 #include "connect/data/row_retractor.hpp"
-#include "transforms/sql/aliases.hpp"
-#include "transforms/sql/parser.hpp"
+#include "transforms/sql/syntax/aliases.hpp"
+#include "transforms/sql/syntax/parser.hpp"
 #include "transforms/streams/avro_output.hpp"
 #include "transforms/streams/statement_plan.hpp"
 

@@ -4,8 +4,8 @@
 #include <set>
 
 #include "base/text/glob.hpp"
-#include "transforms/sql/aliases.hpp"
-#include "transforms/sql/parser.hpp"
+#include "transforms/sql/syntax/aliases.hpp"
+#include "transforms/sql/syntax/parser.hpp"
 #include "transforms/streams/sql_transform.hpp"
 #include "transforms/views/plan/planner.hpp"
 #include "transforms/views/plan/statement_traits.hpp"

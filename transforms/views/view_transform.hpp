@@ -2,9 +2,9 @@
 #pragma once
 
 #include "connect/data/stateful_transform.hpp"
-#include "transforms/sql/datum.hpp"
 #include "transforms/sql/result_column.hpp"
-#include "transforms/sql/syntax.hpp"
+#include "transforms/sql/syntax/syntax.hpp"
+#include "transforms/sql/values/datum.hpp"
 
 namespace weir::transforms::views {
 

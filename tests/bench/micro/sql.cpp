@@ -1,8 +1,8 @@
 // SQL on one record: a filter of two conditions on a decoded record, and a whole transform.
 #include <benchmark/benchmark.h>
 
-#include "transforms/sql/parser.hpp"
-#include "transforms/sql/row_source.hpp"
+#include "transforms/sql/binding/row_source.hpp"
+#include "transforms/sql/syntax/parser.hpp"
 #include "transforms/streams/sql_transform.hpp"
 
 namespace weir::transforms::sql {

@@ -3,12 +3,12 @@
 
 #include <algorithm>
 
-#include "transforms/sql/characters.hpp"
-#include "transforms/sql/function_table.hpp"
+#include "transforms/sql/functions/function_table.hpp"
 #include "transforms/sql/functions/functions.hpp"
-#include "transforms/sql/reused.hpp"
-#include "transforms/sql/size_limits.hpp"
-#include "transforms/sql/stored_value.hpp"
+#include "transforms/sql/values/characters.hpp"
+#include "transforms/sql/values/reused.hpp"
+#include "transforms/sql/values/size_limits.hpp"
+#include "transforms/sql/values/stored_value.hpp"
 
 namespace weir::transforms::sql {
 namespace {

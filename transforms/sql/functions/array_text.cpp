@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "base/text/ascii.hpp"
-#include "transforms/sql/function_table.hpp"
-#include "transforms/sql/size_limits.hpp"
+#include "transforms/sql/functions/function_table.hpp"
+#include "transforms/sql/values/size_limits.hpp"
 
 namespace weir::transforms::sql {
 namespace {

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "transforms/sql/function.hpp"
+#include "transforms/sql/values/function.hpp"
 
 namespace weir::transforms::sql {
 

@@ -12,9 +12,9 @@
 #include "base/text/uuid_text.hpp"
 #include "base/uuid.hpp"
 #include "connect/converters/json_reader.hpp"
-#include "transforms/sql/characters.hpp"
 #include "transforms/sql/functions/functions.hpp"
-#include "transforms/sql/size_limits.hpp"
+#include "transforms/sql/values/characters.hpp"
+#include "transforms/sql/values/size_limits.hpp"
 
 namespace weir::transforms::sql {
 namespace {

@@ -2,10 +2,10 @@
 // null. Pure.
 #include <algorithm>
 
-#include "transforms/sql/characters.hpp"
 #include "transforms/sql/functions/functions.hpp"
 #include "transforms/sql/functions/line_reader.hpp"
-#include "transforms/sql/reused.hpp"
+#include "transforms/sql/values/characters.hpp"
+#include "transforms/sql/values/reused.hpp"
 
 namespace weir::transforms::sql {
 namespace {

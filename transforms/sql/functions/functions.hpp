@@ -4,7 +4,7 @@
 
 #include <span>
 
-#include "transforms/sql/function.hpp"
+#include "transforms/sql/values/function.hpp"
 
 namespace weir::transforms::sql {
 

@@ -3,7 +3,7 @@
 #include <ranges>
 
 #include "transforms/sql/functions/functions.hpp"
-#include "transforms/sql/json_value.hpp"
+#include "transforms/sql/values/json_value.hpp"
 
 namespace weir::transforms::sql {
 namespace {

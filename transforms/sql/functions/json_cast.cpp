@@ -3,11 +3,11 @@
 
 #include "base/json/escape.hpp"
 #include "base/text/ascii.hpp"
-#include "transforms/sql/decimal.hpp"
-#include "transforms/sql/function_table.hpp"
+#include "transforms/sql/functions/function_table.hpp"
 #include "transforms/sql/functions/functions.hpp"
-#include "transforms/sql/json_value.hpp"
-#include "transforms/sql/reused.hpp"
+#include "transforms/sql/values/decimal.hpp"
+#include "transforms/sql/values/json_value.hpp"
+#include "transforms/sql/values/reused.hpp"
 
 namespace weir::transforms::sql {
 namespace {

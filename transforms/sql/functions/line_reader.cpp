@@ -6,7 +6,7 @@
 #include "base/ensure.hpp"
 #include "base/text/ascii.hpp"
 #include "base/text/utf8.hpp"
-#include "transforms/sql/reused.hpp"
+#include "transforms/sql/values/reused.hpp"
 
 namespace weir::transforms::sql {
 

@@ -6,8 +6,8 @@
 #include <span>
 #include <string_view>
 
-#include "transforms/sql/characters.hpp"
-#include "transforms/sql/json_value.hpp"
+#include "transforms/sql/values/characters.hpp"
+#include "transforms/sql/values/json_value.hpp"
 
 namespace weir::transforms::sql {
 

@@ -4,8 +4,8 @@
 
 #include "base/json/escape.hpp"
 #include "transforms/sql/functions/functions.hpp"
-#include "transforms/sql/json_value.hpp"
-#include "transforms/sql/reused.hpp"
+#include "transforms/sql/values/json_value.hpp"
+#include "transforms/sql/values/reused.hpp"
 
 namespace weir::transforms::sql {
 namespace {

@@ -2,8 +2,8 @@
 
 #include "base/text/ascii.hpp"
 #include "transforms/sql/functions/line_reader.hpp"
-#include "transforms/sql/moment.hpp"
-#include "transforms/sql/time_tokens.hpp"
+#include "transforms/sql/values/moment.hpp"
+#include "transforms/sql/values/time_tokens.hpp"
 
 namespace weir::transforms::sql {
 namespace {

@@ -7,8 +7,8 @@
 #include <optional>
 #include <string_view>
 
-#include "transforms/sql/json_value.hpp"
-#include "transforms/sql/zone.hpp"
+#include "transforms/sql/values/json_value.hpp"
+#include "transforms/sql/values/zone.hpp"
 
 namespace weir::transforms::sql {
 

@@ -3,8 +3,8 @@
 
 #include "base/text/ascii.hpp"
 #include "transforms/sql/functions/functions.hpp"
-#include "transforms/sql/network_address.hpp"
-#include "transforms/sql/reused.hpp"
+#include "transforms/sql/values/network_address.hpp"
+#include "transforms/sql/values/reused.hpp"
 
 namespace weir::transforms::sql {
 namespace {

@@ -6,10 +6,10 @@
 #include <cmath>
 #include <limits>
 
-#include "transforms/sql/decimal.hpp"
 #include "transforms/sql/functions/functions.hpp"
-#include "transforms/sql/number_format.hpp"
-#include "transforms/sql/reused.hpp"
+#include "transforms/sql/values/decimal.hpp"
+#include "transforms/sql/values/number_format.hpp"
+#include "transforms/sql/values/reused.hpp"
 
 namespace weir::transforms::sql {
 namespace {

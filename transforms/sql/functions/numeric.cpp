@@ -1,5 +1,5 @@
 // Exact decimals.
-#include "transforms/sql/decimal.hpp"
+#include "transforms/sql/values/decimal.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -7,7 +7,7 @@
 
 #include "base/text/ascii.hpp"
 #include "transforms/sql/functions/functions.hpp"
-#include "transforms/sql/number_reader.hpp"
+#include "transforms/sql/values/number_reader.hpp"
 
 namespace weir::transforms::sql {
 namespace {

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
-#include "transforms/sql/characters.hpp"
 #include "transforms/sql/functions/array_text.hpp"
 #include "transforms/sql/functions/functions.hpp"
-#include "transforms/sql/json_value.hpp"
-#include "transforms/sql/match_search.hpp"
-#include "transforms/sql/size_limits.hpp"
+#include "transforms/sql/values/characters.hpp"
+#include "transforms/sql/values/json_value.hpp"
+#include "transforms/sql/values/match_search.hpp"
+#include "transforms/sql/values/size_limits.hpp"
 
 namespace weir::transforms::sql {
 namespace {

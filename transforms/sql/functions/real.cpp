@@ -9,7 +9,7 @@
 
 #include "base/text/ascii.hpp"
 #include "transforms/sql/functions/functions.hpp"
-#include "transforms/sql/number_reader.hpp"
+#include "transforms/sql/values/number_reader.hpp"
 
 namespace weir::transforms::sql {
 namespace {

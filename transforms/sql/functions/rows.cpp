@@ -2,11 +2,11 @@
 // an array with the columns of all its rows in turn; set_binding.cpp knows their types. Pure.
 #include <algorithm>
 
-#include "transforms/sql/characters.hpp"
 #include "transforms/sql/functions/functions.hpp"
-#include "transforms/sql/json_value.hpp"
-#include "transforms/sql/reused.hpp"
-#include "transforms/sql/size_limits.hpp"
+#include "transforms/sql/values/characters.hpp"
+#include "transforms/sql/values/json_value.hpp"
+#include "transforms/sql/values/reused.hpp"
+#include "transforms/sql/values/size_limits.hpp"
 
 namespace weir::transforms::sql {
 namespace {

@@ -7,7 +7,7 @@
 #include "transforms/sql/functions/functions.hpp"
 #include "transforms/sql/functions/line_reader.hpp"
 #include "transforms/sql/functions/log_time.hpp"
-#include "transforms/sql/reused.hpp"
+#include "transforms/sql/values/reused.hpp"
 
 namespace weir::transforms::sql {
 namespace {

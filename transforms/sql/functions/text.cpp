@@ -7,10 +7,10 @@
 
 #include "base/text/ascii.hpp"
 #include "base/text/utf8.hpp"
-#include "transforms/sql/characters.hpp"
 #include "transforms/sql/functions/functions.hpp"
-#include "transforms/sql/reused.hpp"
-#include "transforms/sql/size_limits.hpp"
+#include "transforms/sql/values/characters.hpp"
+#include "transforms/sql/values/reused.hpp"
+#include "transforms/sql/values/size_limits.hpp"
 
 namespace weir::transforms::sql {
 namespace {

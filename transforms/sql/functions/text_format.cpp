@@ -2,12 +2,12 @@
 #include <algorithm>
 #include <optional>
 
-#include "transforms/sql/characters.hpp"
-#include "transforms/sql/function_table.hpp"
 #include "transforms/sql/functions/array_text.hpp"
+#include "transforms/sql/functions/function_table.hpp"
 #include "transforms/sql/functions/functions.hpp"
-#include "transforms/sql/reused.hpp"
-#include "transforms/sql/size_limits.hpp"
+#include "transforms/sql/values/characters.hpp"
+#include "transforms/sql/values/reused.hpp"
+#include "transforms/sql/values/size_limits.hpp"
 
 namespace weir::transforms::sql {
 namespace {

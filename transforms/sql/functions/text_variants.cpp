@@ -1,14 +1,14 @@
 // char(n), citext and enums: their order, comparisons and casts. resolution.cpp chooses these rows.
-#include "transforms/sql/text_variants.hpp"
+#include "transforms/sql/values/text_variants.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <vector>
 
-#include "transforms/sql/function_table.hpp"
+#include "transforms/sql/functions/function_table.hpp"
 #include "transforms/sql/functions/functions.hpp"
-#include "transforms/sql/json_value.hpp"
+#include "transforms/sql/values/json_value.hpp"
 
 namespace weir::transforms::sql {
 namespace {

@@ -3,8 +3,8 @@
 
 #include "transforms/sql/functions/functions.hpp"
 #include "transforms/sql/functions/time_results.hpp"
-#include "transforms/sql/time_tokens.hpp"
-#include "transforms/sql/zone.hpp"
+#include "transforms/sql/values/time_tokens.hpp"
+#include "transforms/sql/values/zone.hpp"
 
 namespace weir::transforms::sql {
 namespace {

@@ -3,8 +3,8 @@
 
 #include <string>
 
-#include "transforms/sql/function.hpp"
-#include "transforms/sql/moment.hpp"
+#include "transforms/sql/values/function.hpp"
+#include "transforms/sql/values/moment.hpp"
 
 namespace weir::transforms::sql {
 

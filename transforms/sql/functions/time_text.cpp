@@ -1,7 +1,7 @@
 // Dates, times and intervals as text: the casts, and to_char, to_timestamp and to_date.
-#include "transforms/sql/date_format.hpp"
 #include "transforms/sql/functions/functions.hpp"
 #include "transforms/sql/functions/time_results.hpp"
+#include "transforms/sql/values/date_format.hpp"
 
 namespace weir::transforms::sql {
 namespace {

@@ -8,8 +8,8 @@
 #include "base/text/utf8.hpp"
 #include "transforms/sql/functions/functions.hpp"
 #include "transforms/sql/functions/line_reader.hpp"
-#include "transforms/sql/network_address.hpp"
-#include "transforms/sql/reused.hpp"
+#include "transforms/sql/values/network_address.hpp"
+#include "transforms/sql/values/reused.hpp"
 
 namespace weir::transforms::sql {
 namespace {

@@ -6,7 +6,7 @@
 #include "transforms/sql/functions/functions.hpp"
 #include "transforms/sql/functions/line_reader.hpp"
 #include "transforms/sql/functions/log_time.hpp"
-#include "transforms/sql/network_address.hpp"
+#include "transforms/sql/values/network_address.hpp"
 
 namespace weir::transforms::sql {
 namespace {

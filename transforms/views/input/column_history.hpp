@@ -2,7 +2,7 @@
 // Rows that were captured before a column was renamed or added need it. Pure.
 #pragma once
 
-#include "transforms/sql/json_value.hpp"
+#include "transforms/sql/values/json_value.hpp"
 #include "transforms/views/input/stored_lists.hpp"
 
 namespace weir::transforms::views {

@@ -5,9 +5,9 @@
 #include <algorithm>
 
 #include "base/text/utf8.hpp"
-#include "transforms/sql/decimal.hpp"
-#include "transforms/sql/function_table.hpp"
-#include "transforms/sql/json_value.hpp"
+#include "transforms/sql/functions/function_table.hpp"
+#include "transforms/sql/values/decimal.hpp"
+#include "transforms/sql/values/json_value.hpp"
 #include "transforms/views/input/row_reader.hpp"
 #include "transforms/views/plan/scan_columns.hpp"
 

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "connect/data/stateful_transform.hpp"
-#include "transforms/sql/failed_value.hpp"
+#include "transforms/sql/values/failed_value.hpp"
 #include "transforms/views/state/value_codec.hpp"
 
 namespace weir::transforms::views {

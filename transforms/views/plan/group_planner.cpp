@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "transforms/sql/function_table.hpp"
+#include "transforms/sql/functions/function_table.hpp"
 #include "transforms/views/plan/scan_columns.hpp"
 
 namespace weir::transforms::views {

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "transforms/sql/resolution.hpp"
+#include "transforms/sql/functions/resolution.hpp"
 #include "transforms/views/plan/relations.hpp"
 #include "transforms/views/plan/time_bounds.hpp"
 

@@ -8,7 +8,7 @@
 #include <deque>
 
 #include "connect/data/stateful_transform.hpp"
-#include "transforms/sql/group_binder.hpp"
+#include "transforms/sql/binding/group_binder.hpp"
 #include "transforms/sql/result_column.hpp"
 #include "transforms/streams/projection.hpp"
 #include "transforms/views/plan/window_spec.hpp"

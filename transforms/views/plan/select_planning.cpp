@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "transforms/sql/resolution.hpp"
-#include "transforms/sql/stack_room.hpp"
+#include "transforms/sql/functions/resolution.hpp"
+#include "transforms/sql/syntax/stack_room.hpp"
 #include "transforms/views/plan/from_planning.hpp"
 #include "transforms/views/plan/group_planner.hpp"
 #include "transforms/views/plan/selected_sets.hpp"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "transforms/sql/set_function.hpp"
+#include "transforms/sql/binding/set_function.hpp"
 #include "transforms/views/plan/group_planner.hpp"
 
 namespace weir::transforms::views {

@@ -2,7 +2,7 @@
 // as late as it can: before the first clause that reads the function's value. Pure.
 #pragma once
 
-#include "transforms/sql/from_scope.hpp"
+#include "transforms/sql/binding/from_scope.hpp"
 
 namespace weir::transforms::views {
 

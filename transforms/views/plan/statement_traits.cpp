@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <map>
 
-#include "transforms/sql/function_table.hpp"
-#include "transforms/sql/group_binder.hpp"
+#include "transforms/sql/binding/group_binder.hpp"
+#include "transforms/sql/functions/function_table.hpp"
 #include "transforms/views/plan/window_spec.hpp"
 
 namespace weir::transforms::views {

@@ -1,8 +1,8 @@
 // statement_traits: what the syntax of a statement says before its names are bound. Pure.
 #pragma once
 
-#include "transforms/sql/problem.hpp"
-#include "transforms/sql/syntax.hpp"
+#include "transforms/sql/syntax/problem.hpp"
+#include "transforms/sql/syntax/syntax.hpp"
 
 namespace weir::transforms::views {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "transforms/sql/moment.hpp"
+#include "transforms/sql/values/moment.hpp"
 
 namespace weir::transforms::views {
 namespace {

@@ -1,8 +1,8 @@
 // window_spec: the arguments of tumble, hop and session, and the windows of a time. Pure.
 #pragma once
 
-#include "transforms/sql/binder.hpp"
-#include "transforms/sql/zone.hpp"
+#include "transforms/sql/binding/binder.hpp"
+#include "transforms/sql/values/zone.hpp"
 
 namespace weir::transforms::views {
 

@@ -4,8 +4,8 @@
 #include <bit>
 #include <cmath>
 
-#include "transforms/sql/decimal.hpp"
 #include "transforms/sql/functions/time_results.hpp"
+#include "transforms/sql/values/decimal.hpp"
 
 namespace weir::transforms::views {
 namespace {

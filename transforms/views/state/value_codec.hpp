@@ -6,8 +6,8 @@
 #include <string_view>
 
 #include "connect/data/arena.hpp"
-#include "transforms/sql/datum.hpp"
-#include "transforms/sql/type.hpp"
+#include "transforms/sql/values/datum.hpp"
+#include "transforms/sql/values/type.hpp"
 
 namespace weir::transforms::views {
 

@@ -1,10 +1,10 @@
 // Goal: a column counts as an alias only if the result shows its whole value under another name.
 // Method: statements, and their pairs as text.
-#include "transforms/sql/aliases.hpp"
+#include "transforms/sql/syntax/aliases.hpp"
 
 #include <gtest/gtest.h>
 
-#include "transforms/sql/parser.hpp"
+#include "transforms/sql/syntax/parser.hpp"
 
 namespace weir::transforms::sql {
 namespace {

@@ -3,10 +3,10 @@
 
 #include <string>
 
-#include "transforms/sql/binder.hpp"
-#include "transforms/sql/parser.hpp"
+#include "transforms/sql/binding/binder.hpp"
 #include "transforms/sql/program.hpp"
-#include "transforms/sql/record_row.hpp"
+#include "transforms/sql/records/record_row.hpp"
+#include "transforms/sql/syntax/parser.hpp"
 
 namespace weir::transforms::sql {
 

@@ -5,10 +5,10 @@
 #include <vector>
 
 #include "connect/converters/json_reader.hpp"
-#include "transforms/sql/binder.hpp"
-#include "transforms/sql/json_value.hpp"
-#include "transforms/sql/parser.hpp"
+#include "transforms/sql/binding/binder.hpp"
 #include "transforms/sql/program.hpp"
+#include "transforms/sql/syntax/parser.hpp"
+#include "transforms/sql/values/json_value.hpp"
 
 namespace weir::transforms::sql {
 

@@ -3,7 +3,7 @@
 // the long texts would take many minutes.
 #include "base/prng.hpp"
 #include "tests/unit/transforms/sql/expected_texts.hpp"
-#include "transforms/sql/match_search.hpp"
+#include "transforms/sql/values/match_search.hpp"
 
 namespace weir::transforms::sql {
 namespace {

@@ -1,6 +1,6 @@
 // Goal: casts and choices between functions follow Postgres's rules. Method: the types that calls
 // get, each checked against Postgres 15.
-#include "transforms/sql/resolution.hpp"
+#include "transforms/sql/functions/resolution.hpp"
 
 #include <gtest/gtest.h>
 

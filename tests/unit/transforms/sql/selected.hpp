@@ -3,9 +3,9 @@
 
 #include <string>
 
-#include "transforms/sql/function_table.hpp"
-#include "transforms/sql/parser.hpp"
+#include "transforms/sql/functions/function_table.hpp"
 #include "transforms/sql/query.hpp"
+#include "transforms/sql/syntax/parser.hpp"
 
 namespace weir::transforms::sql {
 

@@ -1,6 +1,6 @@
 // Goal: no function returns a text or array beyond the limits. Method: the functions are called
 // with large arguments that are never written, so that the test needs little memory.
-#include "transforms/sql/size_limits.hpp"
+#include "transforms/sql/values/size_limits.hpp"
 
 #include <gtest/gtest.h>
 #include <sys/mman.h>

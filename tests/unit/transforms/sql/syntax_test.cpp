@@ -5,7 +5,7 @@
 
 #include <set>
 
-#include "transforms/sql/parser.hpp"
+#include "transforms/sql/syntax/parser.hpp"
 
 namespace weir::transforms::sql {
 namespace {

@@ -11,7 +11,7 @@
 
 #include "base/prng.hpp"
 #include "tests/unit/transforms/sql/selected.hpp"
-#include "transforms/sql/decimal.hpp"
+#include "transforms/sql/values/decimal.hpp"
 #include "transforms/views/state/running_sum.hpp"
 
 namespace weir::transforms::views {
