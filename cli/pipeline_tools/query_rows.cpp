@@ -9,6 +9,7 @@
 #include "base/text/utf8.hpp"
 #include "cli/pipeline_tools/text_form.hpp"
 #include "transforms/sql/functions/function_table.hpp"
+#include "transforms/sql/functions/to_json.hpp"
 #include "transforms/sql/values/characters.hpp"
 #include "transforms/sql/values/json_value.hpp"
 

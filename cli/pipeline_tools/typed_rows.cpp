@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "transforms/sql/functions/to_json.hpp"
 #include "transforms/sql/records/column_decoder.hpp"
 
 namespace weir::cli::pipeline_tools {

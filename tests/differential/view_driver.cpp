@@ -5,6 +5,7 @@
 #include "base/json/value.hpp"
 #include "connect/data/column_types.hpp"
 #include "connect/data/memory_store.hpp"
+#include "transforms/sql/functions/to_json.hpp"
 #include "transforms/sql/values/json_value.hpp"
 #include "transforms/views/view_transform.hpp"
 

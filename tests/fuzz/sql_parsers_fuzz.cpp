@@ -4,6 +4,7 @@
 #include "base/text/utf8.hpp"
 #include "tests/fuzz/target.hpp"
 #include "transforms/sql/functions/function_table.hpp"
+#include "transforms/sql/functions/to_json.hpp"
 #include "transforms/sql/values/json_value.hpp"
 
 namespace weir::fuzz {

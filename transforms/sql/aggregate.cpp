@@ -9,6 +9,7 @@
 
 #include "transforms/sql/functions/resolution.hpp"
 #include "transforms/sql/functions/time_results.hpp"
+#include "transforms/sql/functions/to_json.hpp"
 #include "transforms/sql/values/decimal.hpp"
 #include "transforms/sql/values/json_value.hpp"
 #include "transforms/sql/values/size_limits.hpp"

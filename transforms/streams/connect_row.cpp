@@ -6,6 +6,7 @@
 
 #include "base/text/avro_name.hpp"
 #include "connect/data/decimal.hpp"
+#include "transforms/sql/functions/to_json.hpp"
 #include "transforms/sql/values/decimal.hpp"
 #include "transforms/sql/values/moment.hpp"
 

@@ -7,6 +7,7 @@
 #include <map>
 
 #include "base/text/numbers.hpp"
+#include "transforms/sql/functions/to_json.hpp"
 #include "transforms/sql/values/moment.hpp"
 #include "transforms/streams/avro_columns.hpp"
 #include "transforms/streams/output_headers.hpp"

@@ -4,6 +4,7 @@
 
 #include "transforms/sql/functions/functions.hpp"
 #include "transforms/sql/functions/line_reader.hpp"
+#include "transforms/sql/functions/to_json.hpp"
 #include "transforms/sql/values/characters.hpp"
 #include "transforms/sql/values/reused.hpp"
 

@@ -4,6 +4,7 @@
 #include <array>
 
 #include "transforms/sql/functions/functions.hpp"
+#include "transforms/sql/functions/to_json.hpp"
 #include "transforms/sql/values/json_value.hpp"
 #include "transforms/sql/values/reused.hpp"
 

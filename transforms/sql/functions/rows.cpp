@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "transforms/sql/functions/functions.hpp"
+#include "transforms/sql/functions/to_json.hpp"
 #include "transforms/sql/values/characters.hpp"
 #include "transforms/sql/values/json_value.hpp"
 #include "transforms/sql/values/reused.hpp"

@@ -11,6 +11,7 @@
 #include "connect/data/decimal.hpp"
 #include "transforms/sql/functions/array_text.hpp"
 #include "transforms/sql/functions/function_table.hpp"
+#include "transforms/sql/functions/to_json.hpp"
 #include "transforms/sql/records/decoded_record.hpp"
 #include "transforms/sql/values/decimal.hpp"
 #include "transforms/sql/values/moment.hpp"

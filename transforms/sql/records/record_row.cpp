@@ -1,4 +1,5 @@
 #include "transforms/sql/records/record_row.hpp"
+#include "transforms/sql/functions/to_json.hpp"
 
 #include <fmt/format.h>
 

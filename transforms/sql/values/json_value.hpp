@@ -63,7 +63,4 @@ std::optional<std::int32_t> json_index(std::string_view text);
 // From 0, from the end where it is negative.
 const json* json_item(const json& of, std::int64_t index);
 
-// A value of SQL as JSON, as to_jsonb() makes it. False: `in` has the error.
-bool to_json(call_context& in, type is, const datum& of, json& into);
-
 }  // namespace weir::transforms::sql

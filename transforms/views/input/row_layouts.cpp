@@ -6,6 +6,7 @@
 
 #include "base/text/utf8.hpp"
 #include "transforms/sql/functions/function_table.hpp"
+#include "transforms/sql/functions/to_json.hpp"
 #include "transforms/sql/values/decimal.hpp"
 #include "transforms/sql/values/json_value.hpp"
 #include "transforms/views/input/row_reader.hpp"

@@ -1,4 +1,5 @@
 #include "transforms/views/operators/run_context.hpp"
+#include "transforms/sql/functions/to_json.hpp"
 
 #include <algorithm>
 

@@ -5,6 +5,7 @@
 #include <cstdlib>
 
 #include "tests/unit/transforms/sql/json_columns.hpp"
+#include "transforms/sql/functions/to_json.hpp"
 
 namespace {
 thread_local std::size_t allocations = 0;

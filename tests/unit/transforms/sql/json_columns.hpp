@@ -6,6 +6,7 @@
 
 #include "connect/converters/json_reader.hpp"
 #include "transforms/sql/binding/binder.hpp"
+#include "transforms/sql/functions/to_json.hpp"
 #include "transforms/sql/program.hpp"
 #include "transforms/sql/syntax/parser.hpp"
 #include "transforms/sql/values/json_value.hpp"
