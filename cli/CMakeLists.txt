@@ -1,4 +1,6 @@
 weir_library(weir_help COLD help.cpp)
+weir_library(weir_standard_io output.cpp COLD stop_signals.cpp LINK weir_base)
+add_subdirectory(admin)
 add_subdirectory(tools)
 add_subdirectory(pipeline_tools)
 add_subdirectory(trace)

@@ -13,7 +13,7 @@ weir_library(weir_console_figures
 
 weir_library(weir_console_cluster
   COLD cluster/node_reports.cpp cluster/stop_risks.cpp cluster/queries.cpp cluster/topic_reports.cpp
-  LINK weir_pipeline_forms weir_tools)
+  LINK weir_pipeline_forms weir_admin)
 
 weir_library(weir_job_core COLD job_request.cpp job_result.cpp LINK weir_base weir_json)
 

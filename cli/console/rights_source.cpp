@@ -6,10 +6,10 @@
 #include "base/time/clock.hpp"
 #include "broker/security/core/authorizer.hpp"
 #include "broker/server/node.hpp"
+#include "cli/admin/acl_calls.hpp"
+#include "cli/admin/cluster_queries.hpp"
 #include "cli/console/admin.hpp"
 #include "cli/console/session.hpp"
-#include "cli/tools/acl_admin/acl_calls.hpp"
-#include "cli/tools/cluster_queries.hpp"
 #include "config/security_config.hpp"
 
 namespace weir::cli::console {
@@ -28,7 +28,7 @@ class rights_source {
     bool read_authorizer();
 
     std::mutex mutex_;
-    std::unique_ptr<tools::admin_client> client_;
+    std::unique_ptr<admin_client> client_;
     std::int64_t due_ms_ = 0;
     std::int64_t authorizer_due_ms_ = 0;
     std::expected<void, std::string> last_read_;
@@ -62,16 +62,15 @@ std::expected<void, std::string> rights_source::read_acls(const context& shared)
         authorizer_due_ms_ = 0;
     }
     client_->start_round(2 * call_timeout);
-    tools::acl_admin::acl_list rules;
-    const auto read =
-        tools::acl_admin::describe_acls(*client_,
-                                        {.resource = broker::security::resource_type::any,
-                                         .pattern = broker::security::pattern_type::any},
-                                        rules);
+    acl_list rules;
+    const auto read = describe_acls(*client_,
+                                    {.resource = broker::security::resource_type::any,
+                                     .pattern = broker::security::pattern_type::any},
+                                    rules);
     if (!read) {
         const auto& cause = read.error().cause;
         const auto has_code = [&cause](broker::error_code code) {
-            return cause.starts_with(tools::error_of(code).exception);
+            return cause.starts_with(error_of(code).exception);
         };
         if (has_code(broker::error_code::security_disabled)) return {};
         if (has_code(broker::error_code::cluster_authorization_failed))
@@ -97,8 +96,8 @@ bool rights_source::read_authorizer() {
     const auto cluster = client_->cluster();
     if (!cluster) return false;
     for (const auto& node : cluster->nodes) {
-        const auto described = tools::describe_configs(
-            *client_, {{tools::resource_kind::broker, std::to_string(node.id.value())}});
+        const auto described =
+            describe_configs(*client_, {{resource_kind::broker, std::to_string(node.id.value())}});
         const auto failure = described ? std::string() : described.error().exception;
         if (failure.ends_with("TimeoutException") || failure.ends_with("DisconnectException") ||
             failure.ends_with("NetworkException"))

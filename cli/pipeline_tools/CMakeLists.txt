@@ -14,5 +14,5 @@ weir_library(weir_pipeline_tools
   query_printer.cpp http_port.cpp export.cpp stored_connectors.cpp
   import.cpp plan.cpp running_connect.cpp
   LINK weir_pipeline_forms weir_config weir_help weir_http weir_kafka weir_loading
-  weir_tool_support
-       weir_regex weir_tools weir_worker weir_herder weir_migration)
+weir_admin weir_standard_io
+       weir_regex weir_worker weir_herder weir_migration)

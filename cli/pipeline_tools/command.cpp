@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "cli/admin/bootstrap.hpp"
+#include "cli/admin/client_properties.hpp"
 #include "cli/pipeline/loading.hpp"
 #include "cli/pipeline_tools/job_access.hpp"
 #include "cli/pipeline_tools/text_form.hpp"
-#include "cli/tools/client_properties.hpp"
-#include "cli/tools/connection.hpp"
 
 namespace weir::cli::pipeline_tools {
 namespace {
@@ -54,12 +54,12 @@ verb_option config_option(broker_choice& into) {
 std::optional<cluster_access> cluster_of(const broker_choice& choice) {
     auto out = locate_cluster(choice);
     if (!out || choice.properties.empty()) return out;
-    const auto properties = tools::read_properties_file(choice.properties);
+    const auto properties = read_properties_file(choice.properties);
     if (!properties) {
         fmt::print(stderr, "cannot read --command-config: {}\n", properties.error().message);
         return std::nullopt;
     }
-    out->settings = tools::security_settings(*properties);
+    out->settings = security_settings(*properties);
     return out;
 }
 

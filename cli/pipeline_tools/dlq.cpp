@@ -8,7 +8,7 @@
 
 #include "cli/help.hpp"
 #include "cli/pipeline_tools/verbs.hpp"
-#include "cli/tools/console/stop_signals.hpp"
+#include "cli/stop_signals.hpp"
 
 namespace weir::cli::pipeline_tools {
 
@@ -51,7 +51,7 @@ int run_dlq(const arguments& given) {
     for (const auto& each : parts) {
         if (each.name != given[0]) continue;
         std::signal(SIGPIPE, SIG_IGN);
-        tools::console::watch_stop_signals();
+        watch_stop_signals();
         return each.run({given.begin() + 1, given.end()});
     }
     fmt::print(stderr, "weir dlq: unknown verb '{}'\n", given[0]);

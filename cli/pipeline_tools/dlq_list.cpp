@@ -6,6 +6,7 @@
 #include <map>
 
 #include "base/text/utf8.hpp"
+#include "cli/output.hpp"
 #include "cli/pipeline_tools/command.hpp"
 #include "cli/pipeline_tools/dlq.hpp"
 #include "cli/pipeline_tools/job_mode.hpp"
@@ -13,8 +14,7 @@
 #include "cli/pipeline_tools/stored_connectors.hpp"
 #include "cli/pipeline_tools/text_form.hpp"
 #include "cli/pipeline_tools/topic_reader.hpp"
-#include "cli/tools/console/stop_signals.hpp"
-#include "cli/tools/output.hpp"
+#include "cli/stop_signals.hpp"
 
 namespace weir::cli::pipeline_tools {
 namespace {
@@ -62,7 +62,7 @@ std::string or_dash(const std::string& text) {
     return text.empty() ? "-" : escaped(text);
 }
 
-void print_table(const counts& all, const topic_reader::ranges& parts, tools::output& to) {
+void print_table(const counts& all, const topic_reader::ranges& parts, output& to) {
     std::map<std::string, std::int64_t> totals;
     for (const auto& [place, part] : parts)
         totals[place.first] += 0;
@@ -81,7 +81,7 @@ void print_table(const counts& all, const topic_reader::ranges& parts, tools::ou
 }
 
 void print_counts_json(const counts& all, const topic_reader::ranges& parts, bool knows_replays,
-                       tools::output& to) {
+                       output& to) {
     std::map<std::string, std::int64_t> replayed;
     std::map<std::string, std::string> topics;
     std::map<std::string, std::int64_t> totals;
@@ -163,15 +163,15 @@ int dlq_list(const arguments& given) {
     counts all;
     std::size_t records = 0;
     do {
-        constexpr std::chrono::milliseconds interval(tools::console::stop_interval_ms);
+        constexpr std::chrono::milliseconds interval(stop_interval_ms);
         const auto came = (*reader)->poll(
             interval, 10'000, [&](const message& record) { count_letter(all, record, replayed); });
         if (!came) return fail("dlq list", came.error());
         records += *came;
         report_job_progress(records, (*reader)->done());
-        if (tools::console::stop_requested()) return exit_failed;
+        if (stop_requested()) return exit_failed;
     } while (!(*reader)->at_end());
-    tools::output to(STDOUT_FILENO);
+    output to(STDOUT_FILENO);
     if (json) {
         print_counts_json(all, (*reader)->parts(), !replayed.has_failed(), to);
     } else if ((*reader)->parts().empty()) {

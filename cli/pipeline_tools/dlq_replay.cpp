@@ -8,6 +8,7 @@
 #include <map>
 
 #include "base/text/numbers.hpp"
+#include "cli/output.hpp"
 #include "cli/pipeline_tools/avro_text.hpp"
 #include "cli/pipeline_tools/dlq.hpp"
 #include "cli/pipeline_tools/job_mode.hpp"
@@ -15,8 +16,7 @@
 #include "cli/pipeline_tools/replayed_letters.hpp"
 #include "cli/pipeline_tools/text_form.hpp"
 #include "cli/pipeline_tools/topic_reader.hpp"
-#include "cli/tools/console/stop_signals.hpp"
-#include "cli/tools/output.hpp"
+#include "cli/stop_signals.hpp"
 #include "connect/kafka/offsets.hpp"
 #include "connect/kafka/producer.hpp"
 
@@ -276,7 +276,7 @@ text_result<void> replay::commit() {
     }
     auto done = producer_->send_offsets({.group = group_}, positions, broker_timeout);
     if (done) done = producer_->commit_transaction(broker_timeout);
-    while (!done && done.error().retriable && !tools::console::stop_requested())
+    while (!done && done.error().retriable && !stop_requested())
         done = producer_->commit_transaction(broker_timeout);
     if (!done) return std::unexpected(done.error().text);
     is_begun_ = false;
@@ -286,7 +286,7 @@ text_result<void> replay::commit() {
 // One transaction at most.
 text_result<void> replay::one_round() {
     round_ = {};
-    const std::chrono::milliseconds interval(tools::console::stop_interval_ms);
+    const std::chrono::milliseconds interval(stop_interval_ms);
     const auto came = reader_->poll(interval, transaction_records_max,
                                     [this](const message& each) { take(each); });
     if (!came) note_failure(came.error());
@@ -315,12 +315,12 @@ text_result<void> replay::run() {
     do {
         if (auto done = one_round(); !done) return done;
         report_job_progress(static_cast<std::size_t>(counted_.total()), reader_->done());
-        if (tools::console::stop_requested()) return std::unexpected("interrupted");
+        if (stop_requested()) return std::unexpected("interrupted");
     } while (!reader_->at_end());
     return {};
 }
 
-void print_json(const replay& of, const replay_options& how, tools::output& to) {
+void print_json(const replay& of, const replay_options& how, output& to) {
     const auto& counted = of.counted();
     to.print(R"({{"topic":{},"group":{},"dry_run":{},"replayed":{},"to":{{)",
              json_string(how.topic), json_string(of.group()), how.dry_run, counted.total());
@@ -337,7 +337,7 @@ void print_json(const replay& of, const replay_options& how, tools::output& to) 
     to.put("}\n");
 }
 
-void print_text(const replay& of, const replay_options& how, tools::output& to) {
+void print_text(const replay& of, const replay_options& how, output& to) {
     const auto& counted = of.counted();
     to.print("{} {} records of {}\n", how.dry_run ? "would replay" : "replayed", counted.total(),
              escaped(how.topic));
@@ -416,7 +416,7 @@ int dlq_replay(const arguments& given) {
     if (const auto ended = parse_replay(given, how)) return *ended;
     replay all(how);
     const auto done = all.run();
-    tools::output to(STDOUT_FILENO);
+    output to(STDOUT_FILENO);
     if (done || all.counted().total() > 0) {
         how.json ? print_json(all, how, to) : print_text(all, how, to);
     }

@@ -6,6 +6,7 @@
 
 #include "base/text/ascii.hpp"
 #include "base/text/utf8.hpp"
+#include "cli/output.hpp"
 #include "cli/pipeline_tools/avro_text.hpp"
 #include "cli/pipeline_tools/dlq.hpp"
 #include "cli/pipeline_tools/job_mode.hpp"
@@ -13,8 +14,7 @@
 #include "cli/pipeline_tools/replayed_letters.hpp"
 #include "cli/pipeline_tools/text_form.hpp"
 #include "cli/pipeline_tools/topic_reader.hpp"
-#include "cli/tools/console/stop_signals.hpp"
-#include "cli/tools/output.hpp"
+#include "cli/stop_signals.hpp"
 #include "connect/kafka/record_views.hpp"
 
 namespace weir::cli::pipeline_tools {
@@ -40,8 +40,7 @@ std::string bytes_form(const std::optional<base::bytes_view>& bytes) {
     return base::is_utf8(data) ? escaped(data) : "0x" + base::to_hex(data);
 }
 
-void show(const message& record, const dead_letter& letter, const show_options& how,
-          tools::output& to) {
+void show(const message& record, const dead_letter& letter, const show_options& how, output& to) {
     to.print("{}-{}@{}  {}\n", escaped(record.topic), record.partition, record.offset,
              utc_text(record.timestamp_ms));
     if (letter.empty()) {
@@ -68,7 +67,7 @@ std::string json_bytes(std::string_view name, const std::optional<base::bytes_vi
 }
 
 void show_json(const message& record, const dead_letter& letter, std::string_view further_members,
-               tools::output& to) {
+               output& to) {
     to.print(R"({{"topic":{},"partition":{},"offset":{},"timestamp":{},"errors":{{)",
              json_string(record.topic), record.partition, record.offset, record.timestamp_ms);
     bool first = true;
@@ -147,11 +146,11 @@ int dlq_show(const arguments& given) {
         const auto found = keep_last_records(plan, *how.last, (*reader)->parts());
         if (!found) return fail("dlq show", found.error());
     }
-    tools::output to(STDOUT_FILENO);
+    output to(STDOUT_FILENO);
     std::int64_t shown = 0;
     const auto has_enough = [&] { return how.count >= 0 && shown >= how.count; };
-    while (!(*reader)->at_end() && !has_enough() && !tools::console::stop_requested()) {
-        constexpr std::chrono::milliseconds interval(tools::console::stop_interval_ms);
+    while (!(*reader)->at_end() && !has_enough() && !stop_requested()) {
+        constexpr std::chrono::milliseconds interval(stop_interval_ms);
         avro.start_batch();
         const auto came = (*reader)->poll(interval, 10'000, [&](const message& record) {
             const auto letter = letter_of(record);

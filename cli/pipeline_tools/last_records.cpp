@@ -4,7 +4,7 @@
 #include <deque>
 
 #include "cli/pipeline_tools/job_mode.hpp"
-#include "cli/tools/console/stop_signals.hpp"
+#include "cli/stop_signals.hpp"
 
 namespace weir::cli::pipeline_tools {
 namespace {
@@ -28,7 +28,7 @@ text_result<void> read_windows(const read_plan& plan, searches& open) {
         search.offsets.push_back(record.offset);
         if (std::ssize(search.offsets) > search.missing) search.offsets.pop_front();
     };
-    while (!reader.at_end() && !tools::console::stop_requested()) {
+    while (!reader.at_end() && !stop_requested()) {
         const auto came = reader.poll(std::chrono::milliseconds(100), 10'000, note);
         if (!came) return std::unexpected(came.error());
     }
@@ -49,7 +49,7 @@ text_result<void> keep_last_records(read_plan plan, std::int64_t count,
         if (part.end - part.begin > count)
             open[place] = {.window = {.begin = part.end, .end = part.end}, .missing = count};
     }
-    while (!open.empty() && !tools::console::stop_requested()) {
+    while (!open.empty() && !stop_requested()) {
         for (auto& [place, search] : open) {
             const auto [begin, end] = search.window;
             // The first window is enough if each record has a transaction of its own.

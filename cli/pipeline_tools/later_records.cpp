@@ -5,7 +5,7 @@
 #include "base/json/value.hpp"
 #include "base/text/numbers.hpp"
 #include "cli/pipeline_tools/dlq.hpp"
-#include "cli/tools/console/stop_signals.hpp"
+#include "cli/stop_signals.hpp"
 #include "connect/data/column_types.hpp"
 
 namespace weir::cli::pipeline_tools {
@@ -16,10 +16,10 @@ std::int64_t origin_number(const dead_letter& letter, std::string_view field) {
 }
 
 text_result<void> read_to_end(topic_reader& reader, const topic_reader::visitor& visit) {
-    constexpr std::chrono::milliseconds interval(tools::console::stop_interval_ms);
+    constexpr std::chrono::milliseconds interval(stop_interval_ms);
     constexpr std::size_t records_max = 10'000;
     while (!reader.at_end()) {
-        if (tools::console::stop_requested()) return std::unexpected("interrupted");
+        if (stop_requested()) return std::unexpected("interrupted");
         if (const auto came = reader.poll(interval, records_max, visit); !came)
             return std::unexpected(came.error());
     }

@@ -6,9 +6,9 @@
 
 #include <chrono>
 
+#include "cli/output.hpp"
 #include "cli/pipeline_tools/csv_spool.hpp"
 #include "cli/pipeline_tools/query_rows.hpp"
-#include "cli/tools/output.hpp"
 
 namespace weir::cli::pipeline_tools {
 
@@ -53,7 +53,7 @@ class query_printer {
     query_rows rows_;
     csv_spool spool_;
     bool is_terminal_ = ::isatty(STDOUT_FILENO) == 1;
-    tools::output to_{STDOUT_FILENO};
+    output to_{STDOUT_FILENO};
     connect::data::arena memory_;
     std::optional<std::string> failure_;
     std::vector<std::string> warnings_;

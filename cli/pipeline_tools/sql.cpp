@@ -15,7 +15,7 @@
 #include "cli/pipeline_tools/registry_search.hpp"
 #include "cli/pipeline_tools/topic_sample.hpp"
 #include "cli/pipeline_tools/verbs.hpp"
-#include "cli/tools/console/stop_signals.hpp"
+#include "cli/stop_signals.hpp"
 #include "connect/kafka/offsets.hpp"
 #include "connect/kafka/record_views.hpp"
 #include "transforms/sql/syntax/parser.hpp"
@@ -82,7 +82,7 @@ printer_options printing_of(const sql_options& options) {
 
 // Passes each record to the query, and prints its rows.
 int scan(query& asked, topic_reader& reader, query_printer& printer, bool follows) {
-    constexpr std::chrono::milliseconds interval(tools::console::stop_interval_ms);
+    constexpr std::chrono::milliseconds interval(stop_interval_ms);
     constexpr std::size_t batch = 10'000;
     connect::data::arena memory;
     bool wants_more = true;
@@ -97,7 +97,7 @@ int scan(query& asked, topic_reader& reader, query_printer& printer, bool follow
         memory.clear();
     };
     printer.set_columns(asked.columns());
-    while (wants_more && !printer.has_failed() && !tools::console::stop_requested()) {
+    while (wants_more && !printer.has_failed() && !stop_requested()) {
         asked.start_batch();
         const auto came = reader.poll(interval, batch, take);
         if (!came) {
@@ -110,7 +110,7 @@ int scan(query& asked, topic_reader& reader, query_printer& printer, bool follow
         if (reader.at_end()) break;
     }
     // Groups over a part of the topic would look like a result.
-    if (tools::console::stop_requested() && !follows) printer.fail_with("interrupted");
+    if (stop_requested() && !follows) printer.fail_with("interrupted");
     if (printer.has_failed()) return printer.finish();
     if (const auto done = asked.finish(memory, give); !done) printer.fail_with(done.error());
     const auto& row = asked.row();
@@ -203,7 +203,7 @@ int run_sql(const arguments& given) {
     if (!asked) return refuse(asked.error());
     if (options.follow && (*asked)->waits_for_end())
         return refuse({.at = -1, .text = "--follow cannot be used with aggregates or ORDER BY"});
-    tools::console::watch_stop_signals();
+    watch_stop_signals();
     const auto from = (*asked)->from_us();
     plan.start = options.follow && !from ? start_at::end : start_at::beginning;
     auto reader = topic_reader::open(std::move(plan));

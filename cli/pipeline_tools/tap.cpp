@@ -7,6 +7,7 @@
 #include <limits>
 
 #include "base/text/regex.hpp"
+#include "cli/output.hpp"
 #include "cli/pipeline_tools/avro_text.hpp"
 #include "cli/pipeline_tools/job_mode.hpp"
 #include "cli/pipeline_tools/last_records.hpp"
@@ -14,18 +15,17 @@
 #include "cli/pipeline_tools/text_form.hpp"
 #include "cli/pipeline_tools/topic_reader.hpp"
 #include "cli/pipeline_tools/verbs.hpp"
-#include "cli/tools/console/stop_signals.hpp"
-#include "cli/tools/output.hpp"
+#include "cli/stop_signals.hpp"
 #include "connect/data/column_types.hpp"
 #include "connect/kafka/record_views.hpp"
 
 namespace weir::cli::pipeline_tools {
 namespace {
 
+using output;
 using connect::kafka::message;
 using connect::kafka::optional_text;
 using std::chrono::steady_clock;
-using tools::output;
 
 struct tap_options {
     broker_choice broker;
@@ -178,7 +178,7 @@ void tap::show(const message& stored) {
 void tap::show_rate() {
     const auto now = steady_clock::now();
     const auto seconds = std::chrono::duration<double>(now - since_).count();
-    if (seconds < 1 && !tools::console::stop_requested()) return;
+    if (seconds < 1 && !stop_requested()) return;
     const auto records = static_cast<double>(shown_ - shown_before_) / seconds;
     const auto bytes = static_cast<double>(bytes_) / seconds;
     if (how_.format == record_format::json) {
@@ -209,8 +209,8 @@ void tap::start_sample(topic_reader& reader) {
 }
 
 int tap::run(topic_reader& reader) {
-    constexpr std::chrono::milliseconds interval(tools::console::stop_interval_ms);
-    while (!tools::console::stop_requested() && (!options_.count || shown_ < *options_.count)) {
+    constexpr std::chrono::milliseconds interval(stop_interval_ms);
+    while (!stop_requested() && (!options_.count || shown_ < *options_.count)) {
         avro_.start_batch();
         const auto came =
             reader.poll(interval, room(), [this](const auto& record) { show(record); });
@@ -247,7 +247,7 @@ int run_tap(const arguments& given) {
     auto cluster = cluster_of(options.broker);
     if (!cluster) return exit_usage;
     std::signal(SIGPIPE, SIG_IGN);
-    tools::console::watch_stop_signals();
+    watch_stop_signals();
     const auto plan = plan_of(options, std::move(*cluster));
     auto reader = topic_reader::open(plan);
     if (!reader) return fail("tap", reader.error());

@@ -8,14 +8,14 @@
 #include <sstream>
 
 #include "base/json/value.hpp"
+#include "cli/output.hpp"
 #include "cli/pipeline_tools/cluster_figures.hpp"
 #include "cli/pipeline_tools/command.hpp"
 #include "cli/pipeline_tools/figures.hpp"
 #include "cli/pipeline_tools/http_port.hpp"
 #include "cli/pipeline_tools/terminal.hpp"
 #include "cli/pipeline_tools/verbs.hpp"
-#include "cli/tools/console/stop_signals.hpp"
-#include "cli/tools/output.hpp"
+#include "cli/stop_signals.hpp"
 
 namespace weir::cli::pipeline_tools {
 namespace {
@@ -114,10 +114,10 @@ class screen {
     // Waits for one interval. Returns false after q or a signal.
     bool wait() {
         const auto end = steady_clock::now() + options_.interval;
-        while (!tools::console::stop_requested() && steady_clock::now() < end) {
+        while (!stop_requested() && steady_clock::now() < end) {
             if (keys_.wait_for_quit(milliseconds(20))) return false;
         }
-        return !tools::console::stop_requested();
+        return !stop_requested();
     }
 
     // Returns false when the output is closed.
@@ -149,7 +149,7 @@ class screen {
     const top_options& options_;
     bool is_live_;
     keyboard keys_;
-    tools::output to_{STDOUT_FILENO};
+    output to_{STDOUT_FILENO};
 };
 
 int show_all(const top_options& options, reading before) {
@@ -181,7 +181,7 @@ int run_top(const arguments& given) {
     if (const auto ended = parse_top(given, options)) return *ended;
     if (!options.http.prepare()) return exit_usage;
     std::signal(SIGPIPE, SIG_IGN);
-    tools::console::watch_stop_signals();
+    watch_stop_signals();
     auto first = read(options);
     if (!first) return fail("top", first.error());
     return show_all(options, std::move(*first));

@@ -6,7 +6,7 @@
 #include <map>
 
 #include "base/text/lists.hpp"
-#include "cli/tools/admin_client.hpp"
+#include "cli/admin/admin_client.hpp"
 #include "cli/tools/connection.hpp"
 #include "cli/tools/join.hpp"
 #include "cli/tools/options.hpp"

@@ -5,10 +5,10 @@
 
 #include "broker/protocol/messages/delete_records_request.hpp"
 #include "broker/protocol/messages/delete_records_response.hpp"
+#include "cli/admin/input_file.hpp"
+#include "cli/admin/java/hash_order.hpp"
+#include "cli/admin/leader_calls.hpp"
 #include "cli/tools/connection.hpp"
-#include "cli/tools/input_file.hpp"
-#include "cli/tools/java/hash_order.hpp"
-#include "cli/tools/leader_calls.hpp"
 #include "cli/tools/offset_json.hpp"
 #include "cli/tools/options.hpp"
 

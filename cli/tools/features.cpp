@@ -12,8 +12,8 @@
 #include "broker/protocol/messages/update_features_request.hpp"
 #include "broker/protocol/messages/update_features_response.hpp"
 #include "broker/protocol/metadata_versions.hpp"
+#include "cli/admin/java/text.hpp"
 #include "cli/tools/connection.hpp"
-#include "cli/tools/java/text.hpp"
 #include "cli/tools/join.hpp"
 #include "cli/tools/subcommands.hpp"
 

@@ -6,10 +6,10 @@
 #include <map>
 #include <set>
 
-#include "cli/tools/cluster_queries.hpp"
+#include "cli/admin/cluster_queries.hpp"
+#include "cli/admin/java/text.hpp"
+#include "cli/admin/leader_calls.hpp"
 #include "cli/tools/connection.hpp"
-#include "cli/tools/java/text.hpp"
-#include "cli/tools/leader_calls.hpp"
 #include "cli/tools/options.hpp"
 #include "cli/tools/pattern.hpp"
 

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "cli/tools/cluster_queries.hpp"
+#include "cli/admin/cluster_queries.hpp"
 #include "cli/tools/connection.hpp"
 #include "cli/tools/options.hpp"
 

@@ -5,12 +5,12 @@
 #include <set>
 
 #include "base/json/escape.hpp"
+#include "cli/admin/java/hash_order.hpp"
+#include "cli/admin/java/text.hpp"
+#include "cli/admin/leader_calls.hpp"
+#include "cli/admin/node_queries.hpp"
 #include "cli/tools/connection.hpp"
-#include "cli/tools/java/hash_order.hpp"
-#include "cli/tools/java/text.hpp"
 #include "cli/tools/join.hpp"
-#include "cli/tools/leader_calls.hpp"
-#include "cli/tools/node_queries.hpp"
 #include "cli/tools/options.hpp"
 
 namespace weir::cli::tools::log_dirs_tool {

@@ -5,9 +5,9 @@
 #include <filesystem>
 
 #include "base/time/clock.hpp"
+#include "cli/admin/node_queries.hpp"
 #include "cli/tools/connection.hpp"
 #include "cli/tools/join.hpp"
-#include "cli/tools/node_queries.hpp"
 #include "cli/tools/subcommands.hpp"
 #include "cli/tools/table.hpp"
 

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "cli/tools/leader_calls.hpp"
+#include "cli/admin/leader_calls.hpp"
 
 namespace weir::cli::tools {
 

@@ -6,7 +6,7 @@
 #include <cstdio>
 #include <limits>
 
-#include "cli/tools/java/text.hpp"
+#include "cli/admin/java/text.hpp"
 #include "cli/tools/join.hpp"
 #include "cli/tools/usage.hpp"
 

@@ -13,7 +13,7 @@
 #include <string_view>
 #include <vector>
 
-#include "cli/tools/errors.hpp"
+#include "cli/admin/errors.hpp"
 #include "cli/verb.hpp"
 
 namespace weir::cli::tools {

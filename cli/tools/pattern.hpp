@@ -6,7 +6,7 @@
 #include <optional>
 #include <string_view>
 
-#include "cli/tools/errors.hpp"
+#include "cli/admin/errors.hpp"
 
 namespace weir::cli::tools {
 

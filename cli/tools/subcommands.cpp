@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <limits>
 
-#include "cli/tools/java/text.hpp"
+#include "cli/admin/java/text.hpp"
 #include "cli/tools/join.hpp"
 
 namespace weir::cli::tools {

@@ -8,8 +8,8 @@
 #include "base/text/base64.hpp"
 #include "broker/protocol/messages/list_partition_reassignments_request.hpp"
 #include "broker/protocol/messages/list_partition_reassignments_response.hpp"
-#include "cli/tools/cluster_queries.hpp"
-#include "cli/tools/java/hash_order.hpp"
+#include "cli/admin/cluster_queries.hpp"
+#include "cli/admin/java/hash_order.hpp"
 #include "cli/tools/join.hpp"
 #include "config/topic_config.hpp"
 

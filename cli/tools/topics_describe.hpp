@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "cli/tools/admin_client.hpp"
+#include "cli/admin/admin_client.hpp"
 #include "cli/tools/options.hpp"
 
 namespace weir::cli::tools {

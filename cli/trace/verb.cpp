@@ -7,11 +7,11 @@
 
 #include "base/log_hiding.hpp"
 #include "base/time/clock.hpp"
+#include "cli/output.hpp"
 #include "cli/pipeline_tools/http_port.hpp"
 #include "cli/pipeline_tools/job_mode.hpp"
 #include "cli/pipeline_tools/stored_connectors.hpp"
 #include "cli/pipeline_tools/text_form.hpp"
-#include "cli/tools/output.hpp"
 #include "cli/trace/cluster_source.hpp"
 #include "cli/trace/report.hpp"
 #include "cli/trace/tracer.hpp"
@@ -151,7 +151,7 @@ int run_trace(const arguments& given) {
     if (!is_local && !http.prepare()) return exit_usage;
     const auto report = is_local ? trace_here(http, request) : trace_at_worker(http, request);
     if (!report) return pipeline_tools::fail("trace", report.error());
-    tools::output out(STDOUT_FILENO);
+    output out(STDOUT_FILENO);
     out.put(prints_json ? pipeline_tools::terminal_json(report->dump() + "\n")
                         : report_text(*report));
     return out.flush() ? exit_ok : exit_failed;

@@ -41,7 +41,7 @@ PLANTED = (
     ("connectors/file/plugin.cpp", "int era = days / 146'097;\n", "second copy"),
     ("connectors/file/plugin.cpp", "int a = std::min(pause * 2, limit);\n", "second copy"),
     ("connectors/file/plugin.cpp", "class row_arena {};\n", "second copy"),
-    ("cli/pipeline/run.cpp", '#include "cli/tools/output.hpp"\n', "tool in a pipeline"),
+    ("cli/pipeline/run.cpp", '#include "cli/output.hpp"\n', "tool in a pipeline"),
     ("tests/integration/wire.py", "time" + ".sleep(1)\n", "sleep"),
     ("tests/run.sh", "sl" + "eep 1\n", "sleep"),
     ("docs/README.md", "https:" + "//registry.npmjs.org/x\n", "host"),

@@ -68,7 +68,7 @@ class survey_cache {
     }
 
     std::mutex mutex_;
-    std::unique_ptr<tools::admin_client> client_;
+    std::unique_ptr<admin_client> client_;
     std::array<entry, 4> entries_;
     std::size_t next_ = 0;
 };

@@ -5,17 +5,16 @@
 #include <algorithm>
 
 #include "base/text/numbers.hpp"
+#include "cli/admin/cluster_queries.hpp"
+#include "cli/admin/group_queries.hpp"
+#include "cli/admin/node_queries.hpp"
 #include "cli/console/cluster/reports.hpp"
-#include "cli/tools/cluster_queries.hpp"
-#include "cli/tools/group_admin/group_queries.hpp"
-#include "cli/tools/node_queries.hpp"
 
 namespace weir::cli::console::cluster {
 namespace {
 
 using broker::error_code;
-using tools::admin_client;
-using numbers_by_partition = std::map<tools::topic_partition, std::int64_t>;
+using numbers_by_partition = std::map<topic_partition, std::int64_t>;
 
 constexpr std::size_t problems_max = 10;
 constexpr std::int64_t voter_silence_ms_max = 2000;  // as controller.quorum.fetch.timeout.ms
@@ -26,7 +25,7 @@ void add_problem(survey& into, const std::string& text) {
         into.problems.push_back(text);
 }
 
-void note_missing(survey& into, std::string_view figures, const tools::tool_error& error,
+void note_missing(survey& into, std::string_view figures, const tool_error& error,
                   node_id node = broker::no_node) {
     const auto place = node == broker::no_node ? "" : fmt::format(" on node {}", node.value());
     add_problem(into, fmt::format("Cannot read {}{}: {}", figures, place,
@@ -47,7 +46,7 @@ partition_state* find_partition(survey& state, const std::string& topic, std::in
 
 bool read_metadata(admin_client& client, survey& into) {
     const auto view = client.cluster();
-    auto topics = view ? tools::describe_all_topics(client) : std::unexpected(view.error());
+    auto topics = view ? describe_all_topics(client) : std::unexpected(view.error());
     if (!topics) {
         into.failure = topics.error().message;
         return false;
@@ -79,12 +78,12 @@ bool read_metadata(admin_client& client, survey& into) {
 }
 
 void read_sizes(admin_client& client, node_state& node, survey& into) {
-    const auto reply = tools::ask_log_dirs(client, node.id);
+    const auto reply = ask_log_dirs(client, node.id);
     if (!reply) return note_missing(into, "the sizes", reply.error(), node.id);
     node.bytes = 0;
     for (const auto& directory : reply->results) {
         if (directory.error_code != error_code::none)
-            note_missing(into, "a log directory", tools::error_of(directory.error_code), node.id);
+            note_missing(into, "a log directory", error_of(directory.error_code), node.id);
         // Directories may share a disk, so the fullest one counts.
         if (node.free_bytes < 0 || directory.usable_bytes < node.free_bytes)
             node.free_bytes = directory.usable_bytes;
@@ -104,7 +103,7 @@ void read_sizes(admin_client& client, node_state& node, survey& into) {
 }
 
 void read_groups(admin_client& client, node_id node, survey& into) {
-    auto listed = tools::group_admin::list_groups(client, {.coordinator = node});
+    auto listed = list_groups(client, {.coordinator = node});
     if (!listed) return note_missing(into, "the groups", listed.error(), node);
     if (into.about == subject::group)
         std::erase_if(*listed, [&into](const auto& each) { return each.id != into.name; });
@@ -114,11 +113,11 @@ void read_groups(admin_client& client, node_id node, survey& into) {
         places[each.id] = into.groups.size();
         into.groups.push_back({each.id, each.state, node});
     }
-    const auto reply = tools::group_admin::fetch_offsets(client, node, *listed);
+    const auto reply = fetch_offsets(client, node, *listed);
     if (!reply) return note_missing(into, "the committed offsets", reply.error(), node);
     for (const auto& group : reply->groups) {
         if (group.error_code != error_code::none)
-            note_missing(into, "the committed offsets", tools::error_of(group.error_code), node);
+            note_missing(into, "the committed offsets", error_of(group.error_code), node);
         const auto place = places.find(group.group_id);
         if (place == places.end()) continue;
         for (const auto& topic : group.topics) {
@@ -133,7 +132,7 @@ void read_groups(admin_client& client, node_id node, survey& into) {
 
 void read_members(admin_client& client, group_state& group, survey& into) {
     into.members = json::array();
-    const auto reply = tools::group_admin::describe_group(client, group.name);
+    const auto reply = describe_group(client, group.name);
     if (!reply) return note_missing(into, "the members", reply.error());
     numbers_by_partition places;  // counted from 1
     std::int64_t count = 0;
@@ -178,11 +177,11 @@ void read_offsets(admin_client& client, std::int64_t timestamp, survey& into) {
         for (const auto& each : group.positions)
             want(each.topic, find_partition(into, each.topic, each.partition));
     }
-    for (const auto& [which, offset] : tools::list_offsets(client, wanted)) {
+    for (const auto& [which, offset] : list_offsets(client, wanted)) {
         auto* partition = find_partition(into, which.topic, which.partition);
         if (!offset) note_missing(into, "some offsets", offset.error());
         if (!offset || !partition) continue;
-        (timestamp == tools::latest_offset ? partition->end : partition->start) = *offset;
+        (timestamp == latest_offset ? partition->end : partition->start) = *offset;
     }
     for (auto& group : into.groups) {
         for (auto& each : group.positions) {
@@ -196,11 +195,11 @@ void read_offsets(admin_client& client, std::int64_t timestamp, survey& into) {
 void read_settings(admin_client& client, survey& into) {
     const bool wants_all = into.about == subject::topic;
     into.settings = json::array();
-    std::vector<tools::config_resource> wanted;
+    std::vector<config_resource> wanted;
     wanted.reserve(into.topics.size());
     for (const auto& [name, topic] : into.topics)
         wanted.push_back({.name = name, .key = wants_all ? "" : "min.insync.replicas"});
-    const auto reply = tools::describe_configs(client, wanted);
+    const auto reply = describe_configs(client, wanted);
     if (!reply) return note_missing(into, "topic settings", reply.error());
     for (const auto& topic : *reply) {
         for (const auto& each : topic.configs) {
@@ -219,7 +218,7 @@ void read_settings(admin_client& client, survey& into) {
 }
 
 void read_quorum(admin_client& client, survey& into) {
-    const auto reply = tools::ask_quorum(client);
+    const auto reply = ask_quorum(client);
     if (!reply) return note_missing(into, "the quorum", reply.error());
     const auto& state = reply->state;
     into.quorum = json::object();
@@ -262,8 +261,8 @@ void take_survey(admin_client& client, survey& into) {
         add_problem(into, "Groups may be missing, because their coordinator is down.");
     if (into.about == topic) read_settings(client, into);
     if (into.about == group && !into.groups.empty()) read_members(client, into.groups[0], into);
-    if (!is_about_groups) read_offsets(client, tools::earliest_offset, into);
-    read_offsets(client, tools::latest_offset, into);
+    if (!is_about_groups) read_offsets(client, earliest_offset, into);
+    read_offsets(client, latest_offset, into);
 }
 
 }  // namespace weir::cli::console::cluster

@@ -6,7 +6,7 @@
 #include <cstdio>
 
 #include "base/text/ascii.hpp"
-#include "cli/tools/acl_admin/acl_calls.hpp"
+#include "cli/tools/acl_admin/selection.hpp"
 #include "cli/tools/connection.hpp"
 
 namespace weir::cli::tools::acl_admin::acls_tool {

@@ -2,13 +2,10 @@
 // An error without an exception class is a usage error.
 #pragma once
 
-#include "broker/security/core/acl.hpp"
+#include "cli/admin/acl_calls.hpp"
 #include "cli/tools/options.hpp"
 
 namespace weir::cli::tools::acl_admin {
-
-using broker::security::acl_binding;
-using acl_list = std::vector<acl_binding>;
 
 // Only the resource, name and pattern of each are set.
 tool_result<acl_list> resources_of(const command_line& line);

@@ -6,9 +6,9 @@
 
 #include "base/text/ascii.hpp"
 #include "broker/protocol/compression/codec.hpp"
-#include "cli/tools/client_properties.hpp"
+#include "cli/admin/client_properties.hpp"
+#include "cli/admin/java/text.hpp"
 #include "cli/tools/connection.hpp"
-#include "cli/tools/java/text.hpp"
 #include "cli/tools/join.hpp"
 
 namespace weir::cli::tools::console {

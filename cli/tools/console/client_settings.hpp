@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "cli/tools/errors.hpp"
+#include "cli/admin/errors.hpp"
 #include "cli/tools/options.hpp"
 #include "connect/kafka/java_settings.hpp"
 

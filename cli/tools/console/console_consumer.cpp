@@ -9,14 +9,14 @@
 
 #include "base/prng.hpp"
 #include "base/text/ascii.hpp"
+#include "cli/admin/java/hash_order.hpp"
+#include "cli/admin/java/text.hpp"
+#include "cli/admin/java/uncaught.hpp"
+#include "cli/output.hpp"
+#include "cli/stop_signals.hpp"
 #include "cli/tools/console/client_settings.hpp"
 #include "cli/tools/console/message_formatter.hpp"
 #include "cli/tools/console/message_source.hpp"
-#include "cli/tools/console/stop_signals.hpp"
-#include "cli/tools/java/hash_order.hpp"
-#include "cli/tools/java/text.hpp"
-#include "cli/tools/java/uncaught.hpp"
-#include "cli/tools/output.hpp"
 #include "cli/verb.hpp"
 
 namespace weir::cli::tools::console::consumer_tool {

@@ -4,12 +4,12 @@
 
 #include <cstdio>
 
+#include "cli/admin/java/text.hpp"
+#include "cli/stop_signals.hpp"
 #include "cli/tools/console/client_settings.hpp"
 #include "cli/tools/console/line_input.hpp"
 #include "cli/tools/console/line_reader.hpp"
 #include "cli/tools/console/record_sender.hpp"
-#include "cli/tools/console/stop_signals.hpp"
-#include "cli/tools/java/text.hpp"
 #include "cli/verb.hpp"
 
 namespace weir::cli::tools::console::producer_tool {

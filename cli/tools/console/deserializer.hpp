@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "base/bytes.hpp"
-#include "cli/tools/errors.hpp"
+#include "cli/admin/errors.hpp"
 
 namespace weir::cli::tools::console {
 

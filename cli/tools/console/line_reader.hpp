@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
+#include "cli/admin/errors.hpp"
 #include "cli/tools/console/client_settings.hpp"
-#include "cli/tools/errors.hpp"
 #include "cli/tools/pattern.hpp"
 
 namespace weir::cli::tools::console {

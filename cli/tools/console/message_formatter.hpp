@@ -5,9 +5,9 @@
 #include <memory>
 #include <string_view>
 
+#include "cli/admin/errors.hpp"
+#include "cli/output.hpp"
 #include "cli/tools/console/client_settings.hpp"
-#include "cli/tools/errors.hpp"
-#include "cli/tools/output.hpp"
 #include "connect/kafka/consumer.hpp"
 
 namespace weir::cli::tools::console {

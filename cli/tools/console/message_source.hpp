@@ -10,8 +10,8 @@
 #include <set>
 #include <string>
 
+#include "cli/admin/errors.hpp"
 #include "cli/tools/console/client_settings.hpp"
-#include "cli/tools/errors.hpp"
 #include "cli/tools/pattern.hpp"
 #include "connect/kafka/consumer.hpp"
 

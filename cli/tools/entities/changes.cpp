@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "base/text/ascii.hpp"
+#include "cli/admin/java/text.hpp"
 #include "cli/tools/connection.hpp"
-#include "cli/tools/java/text.hpp"
 
 namespace weir::cli::tools::entities {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/tools/errors.hpp"
+#include "cli/admin/errors.hpp"
 #include "cli/tools/options.hpp"
 
 namespace weir::cli::tools::entities {

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <set>
 
+#include "cli/admin/java/text.hpp"
 #include "cli/tools/connection.hpp"
-#include "cli/tools/java/text.hpp"
 #include "cli/tools/join.hpp"
 
 namespace weir::cli::tools::entities {

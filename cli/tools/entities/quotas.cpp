@@ -11,9 +11,9 @@
 #include "broker/protocol/messages/describe_client_quotas_response.hpp"
 #include "broker/protocol/messages/describe_user_scram_credentials_request.hpp"
 #include "broker/protocol/messages/describe_user_scram_credentials_response.hpp"
+#include "cli/admin/java/hash_order.hpp"
+#include "cli/admin/java/text.hpp"
 #include "cli/tools/entities/scram.hpp"
-#include "cli/tools/java/hash_order.hpp"
-#include "cli/tools/java/text.hpp"
 #include "cli/tools/join.hpp"
 
 namespace weir::cli::tools::entities {

@@ -1,7 +1,7 @@
 // kafka-configs for users, clients and addresses: their quotas, and the SCRAM credentials of users.
 #pragma once
 
-#include "cli/tools/admin_client.hpp"
+#include "cli/admin/admin_client.hpp"
 #include "cli/tools/entities/changes.hpp"
 #include "cli/tools/entities/entity.hpp"
 

@@ -9,10 +9,10 @@
 #include "broker/protocol/messages/incremental_alter_configs_response.hpp"
 #include "broker/protocol/messages/list_config_resources_request.hpp"
 #include "broker/protocol/messages/list_config_resources_response.hpp"
-#include "cli/tools/cluster_queries.hpp"
-#include "cli/tools/java/hash_order.hpp"
-#include "cli/tools/java/scala_set.hpp"
-#include "cli/tools/java/text.hpp"
+#include "cli/admin/cluster_queries.hpp"
+#include "cli/admin/java/hash_order.hpp"
+#include "cli/admin/java/scala_set.hpp"
+#include "cli/admin/java/text.hpp"
 #include "cli/tools/join.hpp"
 
 namespace weir::cli::tools::entities {

@@ -2,7 +2,7 @@
 // metrics.
 #pragma once
 
-#include "cli/tools/admin_client.hpp"
+#include "cli/admin/admin_client.hpp"
 #include "cli/tools/entities/changes.hpp"
 #include "cli/tools/entities/entity.hpp"
 

@@ -8,7 +8,7 @@
 #include "broker/protocol/messages/alter_user_scram_credentials_response.hpp"
 #include "broker/security/sasl/crypto.hpp"
 #include "broker/security/sasl/scram.hpp"
-#include "cli/tools/java/text.hpp"
+#include "cli/admin/java/text.hpp"
 
 namespace weir::cli::tools::entities {
 namespace {

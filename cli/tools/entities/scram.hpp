@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "cli/tools/admin_client.hpp"
+#include "cli/admin/admin_client.hpp"
 #include "cli/tools/entities/changes.hpp"
 
 namespace weir::cli::tools::entities {

@@ -7,15 +7,15 @@
 #include <set>
 
 #include "base/text/lists.hpp"
-#include "cli/tools/cluster_queries.hpp"
+#include "cli/admin/cluster_queries.hpp"
+#include "cli/admin/java/hash_order.hpp"
+#include "cli/admin/java/uncaught.hpp"
 #include "cli/tools/connection.hpp"
 #include "cli/tools/group_admin/group_reports.hpp"
 #include "cli/tools/group_admin/group_states.hpp"
 #include "cli/tools/group_admin/offset_csv.hpp"
 #include "cli/tools/group_admin/offset_planner.hpp"
 #include "cli/tools/group_admin/regex_check.hpp"
-#include "cli/tools/java/hash_order.hpp"
-#include "cli/tools/java/uncaught.hpp"
 #include "cli/tools/join.hpp"
 #include "cli/tools/options.hpp"
 #include "cli/verb.hpp"

@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
+#include "cli/admin/java/text.hpp"
 #include "cli/tools/group_admin/group_states.hpp"
 #include "cli/tools/group_admin/offset_planner.hpp"
-#include "cli/tools/java/text.hpp"
 #include "cli/tools/join.hpp"
 
 namespace weir::cli::tools::group_admin {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/tools/group_admin/group_queries.hpp"
+#include "cli/admin/group_queries.hpp"
 #include "cli/tools/options.hpp"
 
 namespace weir::cli::tools::group_admin {

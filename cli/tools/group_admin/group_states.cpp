@@ -6,9 +6,9 @@
 #include <cstdio>
 
 #include "base/text/ascii.hpp"
+#include "cli/admin/java/hash_order.hpp"
+#include "cli/admin/java/text.hpp"
 #include "cli/tools/group_admin/offset_planner.hpp"
-#include "cli/tools/java/hash_order.hpp"
-#include "cli/tools/java/text.hpp"
 
 namespace weir::cli::tools::group_admin {
 

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "cli/tools/group_admin/group_queries.hpp"
+#include "cli/admin/group_queries.hpp"
 
 namespace weir::cli::tools::group_admin {
 

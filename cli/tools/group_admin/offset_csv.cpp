@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "base/text/ascii.hpp"
-#include "cli/tools/java/hash_order.hpp"
-#include "cli/tools/java/text.hpp"
+#include "cli/admin/java/hash_order.hpp"
+#include "cli/admin/java/text.hpp"
 
 namespace weir::cli::tools::group_admin {
 namespace {

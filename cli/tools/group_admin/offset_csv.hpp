@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "cli/tools/errors.hpp"
-#include "cli/tools/group_admin/group_queries.hpp"
+#include "cli/admin/errors.hpp"
+#include "cli/admin/group_queries.hpp"
 
 namespace weir::cli::tools::group_admin {
 

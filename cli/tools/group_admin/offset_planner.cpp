@@ -6,11 +6,11 @@
 #include <set>
 
 #include "base/time/clock.hpp"
-#include "cli/tools/cluster_queries.hpp"
+#include "cli/admin/cluster_queries.hpp"
+#include "cli/admin/java/hash_order.hpp"
+#include "cli/admin/java/text.hpp"
+#include "cli/admin/java/time.hpp"
 #include "cli/tools/group_admin/offset_csv.hpp"
-#include "cli/tools/java/hash_order.hpp"
-#include "cli/tools/java/text.hpp"
-#include "cli/tools/java/time.hpp"
 #include "cli/tools/segments/log_file.hpp"
 
 namespace weir::cli::tools::group_admin {

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "cli/tools/admin_client.hpp"
-#include "cli/tools/group_admin/group_queries.hpp"
+#include "cli/admin/admin_client.hpp"
+#include "cli/admin/group_queries.hpp"
 #include "cli/tools/options.hpp"
 
 namespace weir::cli::tools::group_admin {

@@ -5,7 +5,7 @@
 #include <map>
 #include <set>
 
-#include "cli/tools/cluster_queries.hpp"
+#include "cli/admin/cluster_queries.hpp"
 #include "cli/tools/group_admin/group_reports.hpp"
 #include "cli/tools/group_admin/group_states.hpp"
 #include "cli/tools/group_admin/offset_planner.hpp"

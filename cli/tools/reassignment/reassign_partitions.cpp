@@ -2,8 +2,8 @@
 
 #include "base/text/lists.hpp"
 #include "broker/controller/core/placement.hpp"
+#include "cli/admin/input_file.hpp"
 #include "cli/tools/connection.hpp"
-#include "cli/tools/input_file.hpp"
 #include "cli/tools/join.hpp"
 #include "cli/tools/options.hpp"
 #include "cli/tools/reassignment/reassignment_calls.hpp"

@@ -9,7 +9,7 @@
 #include "broker/protocol/messages/incremental_alter_configs_response.hpp"
 #include "broker/protocol/messages/list_partition_reassignments_request.hpp"
 #include "broker/protocol/messages/list_partition_reassignments_response.hpp"
-#include "cli/tools/cluster_queries.hpp"
+#include "cli/admin/cluster_queries.hpp"
 #include "cli/tools/join.hpp"
 
 namespace weir::cli::tools {

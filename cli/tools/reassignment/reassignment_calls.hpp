@@ -4,7 +4,7 @@
 #include <map>
 #include <set>
 
-#include "cli/tools/admin_client.hpp"
+#include "cli/admin/admin_client.hpp"
 #include "cli/tools/offset_json.hpp"
 
 namespace weir::cli::tools {

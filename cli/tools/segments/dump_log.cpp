@@ -2,8 +2,8 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include "cli/tools/java/text.hpp"
-#include "cli/tools/java/uncaught.hpp"
+#include "cli/admin/java/text.hpp"
+#include "cli/admin/java/uncaught.hpp"
 #include "cli/tools/options.hpp"
 #include "cli/tools/segments/dumps.hpp"
 #include "cli/verb.hpp"

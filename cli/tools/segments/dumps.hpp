@@ -6,8 +6,8 @@
 #include <memory>
 #include <string>
 
-#include "cli/tools/errors.hpp"
-#include "cli/tools/output.hpp"
+#include "cli/admin/errors.hpp"
+#include "cli/output.hpp"
 #include "cli/tools/segments/findings.hpp"
 #include "cli/tools/segments/record_text.hpp"
 

@@ -6,7 +6,7 @@
 #include <map>
 #include <ranges>
 
-#include "cli/tools/java/hash_order.hpp"
+#include "cli/admin/java/hash_order.hpp"
 
 namespace weir::cli::tools::segments {
 namespace {

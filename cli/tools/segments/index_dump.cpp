@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "base/endian.hpp"
-#include "cli/tools/java/text.hpp"
+#include "cli/admin/java/text.hpp"
 #include "cli/tools/segments/batch_records.hpp"
 #include "cli/tools/segments/dumps.hpp"
 #include "cli/tools/segments/log_file.hpp"

@@ -3,7 +3,7 @@
 
 #include "base/crc32c.hpp"
 #include "base/text/utf8.hpp"
-#include "cli/tools/java/text.hpp"
+#include "cli/admin/java/text.hpp"
 #include "cli/tools/segments/batch_records.hpp"
 #include "cli/tools/segments/dumps.hpp"
 #include "cli/tools/segments/log_file.hpp"

@@ -9,7 +9,7 @@
 #include <limits>
 
 #include "base/endian.hpp"
-#include "cli/tools/java/text.hpp"
+#include "cli/admin/java/text.hpp"
 
 namespace weir::cli::tools::segments {
 namespace {

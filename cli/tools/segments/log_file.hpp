@@ -12,7 +12,7 @@
 
 #include "base/bytes.hpp"
 #include "broker/protocol/record_batch.hpp"
-#include "cli/tools/errors.hpp"
+#include "cli/admin/errors.hpp"
 
 namespace weir::cli::tools::segments {
 

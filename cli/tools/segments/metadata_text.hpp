@@ -5,7 +5,7 @@
 #include <string>
 
 #include "broker/protocol/record_reader.hpp"
-#include "cli/tools/errors.hpp"
+#include "cli/admin/errors.hpp"
 
 namespace weir::cli::tools::segments {
 

@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "broker/protocol/record_reader.hpp"
-#include "cli/tools/errors.hpp"
+#include "cli/admin/errors.hpp"
 
 namespace weir::cli::tools::segments {
 

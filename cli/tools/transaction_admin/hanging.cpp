@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <bit>
 
-#include "cli/tools/cluster_queries.hpp"
-#include "cli/tools/java/hash_order.hpp"
+#include "cli/admin/cluster_queries.hpp"
+#include "cli/admin/java/hash_order.hpp"
 
 namespace weir::cli::tools {
 namespace {

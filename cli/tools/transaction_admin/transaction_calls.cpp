@@ -10,7 +10,7 @@
 #include "broker/protocol/messages/init_producer_id_response.hpp"
 #include "broker/protocol/messages/write_txn_markers_request.hpp"
 #include "broker/protocol/messages/write_txn_markers_response.hpp"
-#include "cli/tools/java/hash_order.hpp"
+#include "cli/admin/java/hash_order.hpp"
 
 namespace weir::cli::tools {
 namespace {

@@ -11,7 +11,7 @@
 #include "broker/protocol/messages/describe_transactions_response.hpp"
 #include "broker/protocol/messages/list_transactions_request.hpp"
 #include "broker/protocol/messages/list_transactions_response.hpp"
-#include "cli/tools/leader_calls.hpp"
+#include "cli/admin/leader_calls.hpp"
 
 namespace weir::cli::tools {
 

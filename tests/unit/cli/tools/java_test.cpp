@@ -1,11 +1,11 @@
 // Goal: what our tools borrow from Java behaves as in Java. Method: values that a JVM gave.
 #include <gtest/gtest.h>
 
-#include "cli/tools/java/hash_order.hpp"
-#include "cli/tools/java/text.hpp"
-#include "cli/tools/java/time.hpp"
+#include "cli/admin/java/hash_order.hpp"
+#include "cli/admin/java/text.hpp"
+#include "cli/admin/java/time.hpp"
 
-namespace weir::cli::tools::java {
+namespace weir::cli::java {
 namespace {
 
 using list = std::vector<std::string>;
@@ -86,4 +86,4 @@ TEST(java_time, times_are_read_in_their_zone) {
 }
 
 }  // namespace
-}  // namespace weir::cli::tools::java
+}  // namespace weir::cli::java

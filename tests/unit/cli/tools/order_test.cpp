@@ -2,11 +2,11 @@
 // the same here. Method: what the JVM itself prints for the same content.
 #include <gtest/gtest.h>
 
-#include "cli/tools/java/hash_order.hpp"
-#include "cli/tools/java/scala_set.hpp"
-#include "cli/tools/java/text.hpp"
+#include "cli/admin/java/hash_order.hpp"
+#include "cli/admin/java/scala_set.hpp"
+#include "cli/admin/java/text.hpp"
 
-namespace weir::cli::tools::java {
+namespace weir::cli::java {
 namespace {
 
 using names = std::vector<std::string>;
@@ -45,4 +45,4 @@ TEST(double_text, is_that_of_java) {
 }
 
 }  // namespace
-}  // namespace weir::cli::tools::java
+}  // namespace weir::cli::java
