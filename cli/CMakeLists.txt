@@ -1,30 +1,24 @@
 weir_library(weir_help COLD help.cpp)
 weir_library(weir_standard_io output.cpp COLD stop_signals.cpp LINK weir_base)
 add_subdirectory(admin)
+add_subdirectory(client)
 add_subdirectory(tools)
-add_subdirectory(pipeline_tools)
-add_subdirectory(trace)
+add_subdirectory(verbs)
 add_subdirectory(console)
 
 weir_library(weir_config_files COLD config_files.cpp LINK weir_config weir_limits)
 weir_library(weir_broker_verb COLD broker.cpp fetch_url.cpp process.cpp
   run_signals.cpp
   LINK weir_http_client weir_config_files weir_server)
-weir_library(weir_loading COLD pipeline/loading.cpp pipeline/registry_setup.cpp
-  LINK weir_config_files weir_configs weir_http_gate weir_pipeline weir_registry weir_smt
-  weir_views)
 
-add_executable(weir main.cpp tool.cpp
-  pipeline/column_check.cpp pipeline/test.cpp pipeline/test_run.cpp pipeline/test_view.cpp
-  pipeline/test_types.cpp
-  pipeline/check.cpp pipeline/file_planner.cpp pipeline/plugins.cpp pipeline/run.cpp
+add_executable(weir main.cpp tool.cpp pipeline/file_planner.cpp pipeline/run.cpp
   pipeline/node_link.cpp pipeline/service.cpp pipeline/worker_setup.cpp)
 target_include_directories(weir PRIVATE ${PROJECT_SOURCE_DIR})
 if(CMAKE_BUILD_TYPE STREQUAL "Release")
   target_compile_options(weir PRIVATE ${WEIR_COLD_OPTIONS})
 endif()
 target_link_libraries(weir PRIVATE weir_broker_verb
-  weir_console weir_tools weir_trace weir_pipeline_tools weir_pipeline
+  weir_console weir_tools weir_trace weir_verbs weir_pipeline
   weir_herder weir_rest weir_http weir_smt)
 # The plugins are in a folder beside the program.
 get_property(connectors GLOBAL PROPERTY WEIR_CONNECTORS)

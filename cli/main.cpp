@@ -9,10 +9,10 @@
 #include "base/text/nearest_name.hpp"
 #include "cli/console/job_child.hpp"
 #include "cli/help.hpp"
-#include "cli/pipeline_tools/verbs.hpp"
 #include "cli/tools/registry.hpp"
-#include "cli/trace/verb.hpp"
 #include "cli/verb.hpp"
+#include "cli/verbs/trace/verb.hpp"
+#include "cli/verbs/verbs.hpp"
 #include "connect/plugin/library.hpp"
 
 namespace weir::cli {
@@ -98,21 +98,21 @@ struct verb {
 constexpr verb verbs[] = {
     {"run", "Run a pipeline", run_pipeline, run_help},
     {"check", "Check a pipeline for errors", check_pipeline, check_help},
-    {"plan", "Show what an edited file would do to a running pipeline", pipeline_tools::run_plan},
-    {"reset", "Start a component anew, without its stored state", pipeline_tools::run_reset},
+    {"plan", "Show what an edited file would do to a running pipeline", verbs::run_plan},
+    {"reset", "Start a component anew, without its stored state", verbs::run_reset},
     {"test", "Run the test cases of a pipeline", test_pipeline},
     {"plugins", "List connectors and their options", list_plugins, plugins_help},
     {"broker", "Run a broker without a pipeline", run_broker, broker_help},
-    {"tap", "Print the records of topics", pipeline_tools::run_tap},
-    {"sql", "Query a topic with SQL", pipeline_tools::run_sql},
-    {"top", "Show the state, rates and lag of a running pipeline", pipeline_tools::run_top},
+    {"tap", "Print the records of topics", verbs::run_tap},
+    {"sql", "Query a topic with SQL", verbs::run_sql},
+    {"top", "Show the state, rates and lag of a running pipeline", verbs::run_top},
     {"trace", "Follow one row from its topic to the sinks", trace::run_trace},
-    {"dlq", "List, show and replay dead letters", pipeline_tools::run_dlq},
-    {"snapshot", "Read tables of a running source again", pipeline_tools::run_snapshot},
-    {"verify", "Compare a sink's copy with the source's tables", pipeline_tools::run_verify},
-    {"cutover", "Check that it is safe to switch to a sink's copy", pipeline_tools::run_cutover},
-    {"export", "Print a running pipeline as one file", pipeline_tools::run_export},
-    {"import", "Print connectors of Kafka Connect as a pipeline", pipeline_tools::run_import},
+    {"dlq", "List, show and replay dead letters", verbs::run_dlq},
+    {"snapshot", "Read tables of a running source again", verbs::run_snapshot},
+    {"verify", "Compare a sink's copy with the source's tables", verbs::run_verify},
+    {"cutover", "Check that it is safe to switch to a sink's copy", verbs::run_cutover},
+    {"export", "Print a running pipeline as one file", verbs::run_export},
+    {"import", "Print connectors of Kafka Connect as a pipeline", verbs::run_import},
     {"acls", "List, add and remove ACLs", run_acls, acls_help},
     {"tool", "Run one of Kafka's command line tools", run_tool_verb},
     {"help", "Print the arguments and options of a verb", run_help_verb, help_help},

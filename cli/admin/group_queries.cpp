@@ -192,14 +192,14 @@ void group_by_topic(std::vector<Topic>& topics, const std::string& name, Add add
 
 }  // namespace
 
-tool_result<std::vector<listed_group>> list_groups(admin_client& client,
-                                                   const list_filter& filter) {
+tool_result<std::vector<listed_consumer_group>> list_consumer_groups(admin_client& client,
+                                                                     const list_filter& filter) {
     const auto cluster = client.cluster();
     if (!cluster) return std::unexpected(cluster.error());
     list_groups_request request;
     request.states_filter = filter.states;
     request.types_filter = filter.types;
-    std::vector<listed_group> groups;
+    std::vector<listed_consumer_group> groups;
     std::set<std::string> seen;
     for (const auto& node : cluster->nodes) {
         if (filter.coordinator && node.id != *filter.coordinator) continue;
@@ -278,7 +278,7 @@ tool_result<committed_offsets> fetch_offsets(admin_client& client, const std::st
 }
 
 tool_result<offset_fetch_response> fetch_offsets(admin_client& client, broker::node_id coordinator,
-                                                 const std::vector<listed_group>& groups) {
+                                                 const std::vector<listed_consumer_group>& groups) {
     constexpr std::int16_t batches_from = 8;
     offset_fetch_request request;
     for (const auto& each : groups) {

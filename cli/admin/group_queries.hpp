@@ -14,7 +14,7 @@
 
 namespace weir::cli {
 
-struct listed_group {
+struct listed_consumer_group {
     std::string id;
     std::string type;   // as the broker says it: "Classic"
     std::string state;  // "Stable"
@@ -28,7 +28,8 @@ struct list_filter {
 };
 
 // The groups of consumers, in the order in which Kafka's tool prints them.
-tool_result<std::vector<listed_group>> list_groups(admin_client& client, const list_filter& filter);
+tool_result<std::vector<listed_consumer_group>> list_consumer_groups(admin_client& client,
+                                                                     const list_filter& filter);
 
 struct group_member {
     std::string id;
@@ -64,7 +65,8 @@ using committed_offsets = std::vector<std::pair<topic_partition, committed_offse
 tool_result<committed_offsets> fetch_offsets(admin_client& client, const std::string& group);
 // The offsets of many groups of one coordinator, in one request and without retries.
 tool_result<broker::protocol::offset_fetch_response> fetch_offsets(
-    admin_client& client, broker::node_id coordinator, const std::vector<listed_group>& groups);
+    admin_client& client, broker::node_id coordinator,
+    const std::vector<listed_consumer_group>& groups);
 
 // Partitions and offsets in an order that is kept.
 using offset_list = std::vector<std::pair<topic_partition, std::int64_t>>;

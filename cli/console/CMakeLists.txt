@@ -9,11 +9,11 @@ add_library(weir_console_page STATIC ${archive})
 weir_library(weir_console_figures
   COLD pipeline/component.cpp pipeline/graph.cpp pipeline/history.cpp pipeline/problems.cpp
        pipeline/reading.cpp
-  LINK weir_pipeline_forms weir_pipeline weir_worker)
+  LINK weir_client_forms weir_pipeline weir_worker)
 
 weir_library(weir_console_cluster
   COLD cluster/node_reports.cpp cluster/stop_risks.cpp cluster/queries.cpp cluster/topic_reports.cpp
-  LINK weir_pipeline_forms weir_admin)
+  LINK weir_client_forms weir_admin)
 
 weir_library(weir_job_core COLD job_request.cpp job_result.cpp LINK weir_base weir_json)
 
@@ -22,7 +22,7 @@ weir_library(weir_console
        pipeline/handlers.cpp pipeline/monitor.cpp cluster/handlers.cpp
        job_child.cpp job_process.cpp job_routes.cpp job_table.cpp
   LINK weir_console_cluster weir_console_figures weir_console_page weir_job_core
-       weir_pipeline_tools weir_rest weir_server)
+       weir_rest weir_server weir_trace)
 if(WEIR_SANITIZE)
   set_source_files_properties(job_child.cpp PROPERTIES COMPILE_DEFINITIONS WEIR_SANITIZED)
 endif()

@@ -6,8 +6,8 @@
 
 namespace weir::cli::console {
 
-pipeline_tools::text_result<std::unique_ptr<admin_client>> connect_admin(
-    const context& shared, std::chrono::milliseconds timeout) {
+text_result<std::unique_ptr<admin_client>> connect_admin(const context& shared,
+                                                         std::chrono::milliseconds timeout) {
     const auto endpoints = parse_bootstrap(shared.cluster.bootstrap);
     if (!endpoints) return std::unexpected(endpoints.error().message);
     auto security = connect::kafka::builtin::make_security({.settings = shared.cluster.settings});

@@ -8,7 +8,7 @@ namespace weir::cli::console {
 
 // Looks up the brokers' names, which may wait. The client connects on its first call, and each call
 // takes at most `timeout`.
-pipeline_tools::text_result<std::unique_ptr<admin_client>> connect_admin(
-    const context& shared, std::chrono::milliseconds timeout);
+text_result<std::unique_ptr<admin_client>> connect_admin(const context& shared,
+                                                         std::chrono::milliseconds timeout);
 
 }  // namespace weir::cli::console

@@ -5,7 +5,7 @@
 
 #include "base/http/gate.hpp"
 #include "broker/server/node.hpp"
-#include "cli/pipeline_tools/topic_reader.hpp"
+#include "cli/client/topic_reader.hpp"
 #include "connect/herder/declarations.hpp"
 #include "connect/pipeline/pipeline.hpp"
 #include "connect/rest/handlers.hpp"
@@ -17,7 +17,6 @@ namespace rest = connect::rest;
 using connect::http::error_response;
 using connect::http::request;
 using connect::http::response;
-using pipeline_tools::topic_rights;
 using rest::backend;
 using rest::json;
 using rest::json_response;
@@ -34,7 +33,7 @@ struct context {
     connect::herder::member& member;
     broker::node* node;                            // null with [kafka]
     connect::pipeline::pipeline settings;          // as at the start, without components and tests
-    pipeline_tools::cluster_access cluster;        // with the worker's login
+    cluster_access cluster;                        // with the worker's login
     std::shared_ptr<const base::http::gate> gate;  // of the HTTP port
 
     // add_routes() creates these.

@@ -9,15 +9,15 @@
 #include <cstdio>
 #include <new>
 
+#include "cli/client/job_mode.hpp"
 #include "cli/console/job_result.hpp"
-#include "cli/pipeline_tools/job_mode.hpp"
 
 namespace weir::cli::console {
 namespace {
 
 // Does not allocate.
 [[noreturn]] void exit_job(const char* reason) {
-    std::fprintf(stderr, "%c{\"error\":\"%s\"}\n", pipeline_tools::job_report_mark, reason);
+    std::fprintf(stderr, "%c{\"error\":\"%s\"}\n", job_report_mark, reason);
     ::_exit(exit_failed);
 }
 
@@ -64,7 +64,7 @@ arguments enter_job() {
     // The parent may have died before the first prctl().
     if (out.empty() || setup["parent"].integer() != ::getppid())
         exit_job("only `weir run` can start a job");
-    pipeline_tools::enter_job_mode(std::move(setup));
+    enter_job_mode(std::move(setup));
     return out;
 }
 

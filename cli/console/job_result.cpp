@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "base/json/scanner.hpp"
-#include "cli/pipeline_tools/job_mode.hpp"
+#include "cli/client/job_mode.hpp"
 
 namespace weir::cli::console {
 namespace {
@@ -50,7 +50,7 @@ void job_result::add_errors(std::string_view bytes) {
 }
 
 void job_result::add_error_line(std::string_view line) {
-    if (line.starts_with(pipeline_tools::job_report_mark)) {
+    if (line.starts_with(job_report_mark)) {
         line.remove_prefix(1);
         if (const auto report = base::json::value::parse(line)) {
             for (const auto& each : report->members())

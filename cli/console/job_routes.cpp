@@ -2,9 +2,9 @@
 
 #include "base/log.hpp"
 #include "base/text/numbers.hpp"
+#include "cli/client/job_access.hpp"
 #include "cli/console/job_table.hpp"
-#include "cli/pipeline_tools/job_access.hpp"
-#include "cli/trace/worker_plan.hpp"
+#include "cli/verbs/trace/worker_plan.hpp"
 #include "connect/herder/member.hpp"
 
 namespace weir::cli::console {
@@ -44,7 +44,7 @@ response start_job(const backend& from, const request& asked) {
     if (!parsed) return error_response(400, parsed.error());
     const auto& shared = context_of(from);
     const auto owner = job_owner_of(from, asked);
-    auto setup = pipeline_tools::job_setup_of(shared.cluster, shared.settings.registry);
+    auto setup = job_setup_of(shared.cluster, shared.settings.registry);
     setup.set("rights", owner.rights);
     setup.set("request", parsed->body);
     setup.set("arguments", json::array_of(parsed->arguments));

@@ -6,7 +6,7 @@
 
 #include "base/text/ascii.hpp"
 #include "base/text/constant_time.hpp"
-#include "cli/pipeline/loading.hpp"
+#include "cli/client/loading.hpp"
 #include "connect/rest/responses.hpp"
 #include "connect/stores/private_file.hpp"
 

@@ -4,8 +4,8 @@
 
 #include <memory>
 
+#include "cli/client/loading.hpp"
 #include "cli/pipeline/file_planner.hpp"
-#include "cli/pipeline/loading.hpp"
 #include "cli/pipeline/node_link.hpp"
 #include "connect/herder/requests.hpp"
 #include "connect/http/server.hpp"

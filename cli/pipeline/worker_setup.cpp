@@ -7,8 +7,8 @@
 #include <array>
 
 #include "base/crc32c.hpp"
+#include "cli/client/loading.hpp"
 #include "cli/config_files.hpp"
-#include "cli/pipeline/loading.hpp"
 #include "config/option_values.hpp"
 #include "transforms/smt/chain.hpp"
 #include "transforms/views/view_transform.hpp"

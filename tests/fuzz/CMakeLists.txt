@@ -34,7 +34,7 @@ weir_fuzz(metadata_records_fuzz metadata_records_fuzz.cpp memory.cpp LINK weir_c
 weir_fuzz(http_target_fuzz http_target_fuzz.cpp LINK weir_http)
 weir_fuzz(rest_body_fuzz rest_body_fuzz.cpp LINK weir_rest weir_offsets)
 weir_fuzz(job_fuzz job_fuzz.cpp LINK weir_job_core)
-weir_fuzz(pipeline_tools_fuzz pipeline_tools_fuzz.cpp LINK weir_pipeline_forms)
+weir_fuzz(pipeline_tools_fuzz pipeline_tools_fuzz.cpp LINK weir_verb_forms)
 weir_fuzz(task_figures_fuzz task_figures_fuzz.cpp LINK weir_console_figures)
 weir_fuzz(trace_fuzz trace_fuzz.cpp LINK weir_trace)
 weir_fuzz(requests_fuzz requests_fuzz.cpp LINK weir_server)

@@ -1,17 +1,18 @@
 // What weir tap, top and dlq read: pages of metrics, records, what is committed with a group's
 // offset. Whatever the text, there are values or a reason. Input: which of them, then the text.
 #include "base/text/utf8.hpp"
-#include "cli/pipeline_tools/cluster_figures.hpp"
-#include "cli/pipeline_tools/record_form.hpp"
-#include "cli/pipeline_tools/replay_progress.hpp"
-#include "cli/pipeline_tools/text_form.hpp"
-#include "cli/pipeline_tools/topic_rights.hpp"
+#include "cli/client/cluster_figures.hpp"
+#include "cli/client/text_form.hpp"
+#include "cli/client/topic_rights.hpp"
+#include "cli/verbs/dlq/replay_progress.hpp"
+#include "cli/verbs/tap/record_form.hpp"
 #include "tests/fuzz/target.hpp"
 
 namespace weir::fuzz {
 namespace {
 
-using namespace cli::pipeline_tools;
+using namespace cli;
+using namespace cli::verbs;
 
 enum kind : std::uint8_t { metrics, progress, record, cluster, rights, kinds };
 

@@ -1,7 +1,7 @@
 // The input of `weir trace`: a typed key and a stored key on two lines, or a plan or report as
 // JSON.
-#include "cli/trace/key_query.hpp"
-#include "cli/trace/report.hpp"
+#include "cli/verbs/trace/key_query.hpp"
+#include "cli/verbs/trace/report.hpp"
 #include "tests/fuzz/target.hpp"
 
 namespace weir::fuzz {

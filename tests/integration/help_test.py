@@ -15,8 +15,8 @@ from node import wait_for
 
 WEIR = BUILD / "bin/weir"
 # These verbs parse their arguments by hand. The help of the others comes from their parsers.
-PARSERS = {"run": "pipeline/run.cpp", "check": "pipeline/check.cpp", "broker": "broker.cpp",
-           "plugins": "pipeline/plugins.cpp", "tool": "tool.cpp"}
+PARSERS = {"run": "pipeline/run.cpp", "check": "verbs/check.cpp", "broker": "broker.cpp",
+           "plugins": "verbs/plugins.cpp", "tool": "tool.cpp"}
 COMPLETIONS = {
     "che": "check", "--v": "--version", "help br": "help broker", "dlq re": "dlq replay",
     "dlq replay orders --dr": "dlq replay orders --dry-run", "dlq show --dr": "dlq show --dr",

@@ -9,7 +9,7 @@ foreach(folder base config broker/io broker/protocol broker/log broker/raft brok
                connect/http transforms/smt transforms/sql transforms/streams transforms/views
                connectors/file connectors/generator
                connectors/http connectors/prometheus connectors/postgres cli/tools
-               cli/pipeline_tools cli/trace cli/console)
+               cli/client cli/verbs cli/console)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt)
     add_subdirectory(${folder})
   endif()

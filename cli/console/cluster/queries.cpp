@@ -103,7 +103,7 @@ void read_sizes(admin_client& client, node_state& node, survey& into) {
 }
 
 void read_groups(admin_client& client, node_id node, survey& into) {
-    auto listed = list_groups(client, {.coordinator = node});
+    auto listed = list_consumer_groups(client, {.coordinator = node});
     if (!listed) return note_missing(into, "the groups", listed.error(), node);
     if (into.about == subject::group)
         std::erase_if(*listed, [&into](const auto& each) { return each.id != into.name; });

@@ -2,13 +2,12 @@
 // may not describe. Pure.
 #pragma once
 
+#include "cli/client/topic_rights.hpp"
 #include "cli/console/cluster/survey.hpp"
-#include "cli/pipeline_tools/topic_rights.hpp"
 
 namespace weir::cli::console::cluster {
 
 using json = base::json::value;
-using pipeline_tools::topic_rights;
 
 // The report of one topic or group is null if the survey has not found it.
 using report = json(const survey& state, const topic_rights& rights);

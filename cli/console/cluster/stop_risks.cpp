@@ -30,7 +30,7 @@ void add_quorum_risk(const survey& state, node_id stopped, std::vector<std::stri
 }  // namespace
 
 std::vector<std::string> stop_risks(const survey& state, const node_state& node,
-                                    const pipeline_tools::topic_rights& rights) {
+                                    const cli::topic_rights& rights) {
     partition_risk offline{"would be offline, because no other replica is in sync"};
     partition_risk read_only{"would fall below min.insync.replicas and reject writes"};
     partition_risk weakened{"would lose a further replica"};

@@ -1,8 +1,8 @@
 #include "cli/console/pipeline/component.hpp"
 
+#include "cli/client/cluster_figures.hpp"
 #include "cli/console/pipeline/history.hpp"
 #include "cli/console/pipeline/problems.hpp"
-#include "cli/pipeline_tools/cluster_figures.hpp"
 
 namespace weir::cli::console {
 namespace {
@@ -44,8 +44,8 @@ json tables_json(const component_reading& component) {
 
 // These are the same as in `weir top --json`.
 void add_top_figures(const component_reading& component, json& into) {
-    pipeline_tools::reading samples;
-    pipeline_tools::connector_figures numbers;
+    reading samples;
+    connector_figures numbers;
     for (const auto& task : component.figures) {
         add_task_samples(task, component.view.name, samples);
         add_task_numbers(task, numbers);

@@ -135,7 +135,7 @@ void pipeline_graph::add_pattern(const component_reading& component, edge_kind k
     topics_[pattern].count = 0;
 }
 
-void pipeline_graph::restrict_to(const pipeline_tools::topic_rights& rights) {
+void pipeline_graph::restrict_to(const cli::topic_rights& rights) {
     hidden_count_ += std::erase_if(topics_, [&](const auto& each) {
         return each.second.count > 0 && !rights.may_describe(each.first);
     });

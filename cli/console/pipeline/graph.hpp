@@ -4,8 +4,8 @@
 
 #include <map>
 
+#include "cli/client/topic_rights.hpp"
 #include "cli/console/pipeline/reading.hpp"
-#include "cli/pipeline_tools/topic_rights.hpp"
 
 namespace weir::cli::console {
 
@@ -15,7 +15,7 @@ class pipeline_graph {
     explicit pipeline_graph(component_readings components);
 
     // Removes the topics that the user may not describe.
-    void restrict_to(const pipeline_tools::topic_rights& rights);
+    void restrict_to(const cli::topic_rights& rights);
     // In a large graph, merges the topics that have the same writers and readers.
     void bundle();
     // Sets `topics`, `edges` and `hidden_topics`.

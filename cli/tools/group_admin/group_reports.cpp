@@ -56,8 +56,8 @@ void print_state(const group_description& group, bool verbose) {
 }  // namespace
 
 tool_result<std::vector<std::string>> all_groups(admin_client& client) {
-    const auto groups =
-        list_groups(client, {.states = {}, .types = {type_names().begin(), type_names().end()}});
+    const auto groups = list_consumer_groups(
+        client, {.states = {}, .types = {type_names().begin(), type_names().end()}});
     if (!groups) return std::unexpected(in_runtime(in_execution(groups.error())));
     std::vector<std::string> out;
     for (const auto& each : *groups)
@@ -86,7 +86,7 @@ tool_result<void> report_list(admin_client& client, const command_line& line) {
         if (!wanted) return std::unexpected(wanted.error());
         filter.states = *wanted;
     }
-    const auto groups = list_groups(client, filter);
+    const auto groups = list_consumer_groups(client, filter);
     if (!groups) return std::unexpected(in_execution(groups.error()));
     std::size_t width = 15;
     for (const auto& each : *groups)

@@ -1,1 +1,2 @@
-weir_test(console_nodes_test node_reports_test.cpp LINK weir_console_cluster)
+weir_test(console_nodes_test console_figures_test.cpp node_reports_test.cpp
+  LINK weir_console_cluster weir_console_figures)

@@ -1,0 +1,221 @@
+#include "cli/verbs/sql/operator_query.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/time/clock.hpp"
+#include "cli/client/registry_search.hpp"
+#include "cli/client/topic_sample.hpp"
+#include "cli/verbs/local_run.hpp"
+#include "connect/kafka/record_views.hpp"
+#include "transforms/views/view_transform.hpp"
+
+namespace weir::cli::verbs {
+namespace {
+
+class operator_query final : public local_run {
+  public:
+    operator_query(std::unique_ptr<connect::data::stream_transform> query, cluster_access cluster,
+                   query_printer& printer)
+        : local_run(std::move(query)),
+          plan_{.cluster = std::move(cluster), .start = start_at::beginning, .to_end = true},
+          printer_(printer) {
+        for (const auto& route : transform().routes()) {
+            if (std::ranges::count(plan_.topics, route.from) == 0)
+                plan_.topics.push_back(route.from);
+        }
+    }
+
+    // Finds the partitions, their ends and the newest types. An error is one of the query; the
+    // printer receives other failures.
+    outcome prepare() {
+        if (!open_reader()) return {};
+        for (const auto& [place, part] : reader_->parts()) {
+            const auto& [topic, number] = place;
+            const bool is_known = !facts_.empty() && facts_.back().topic == topic;
+            const auto is_table = is_known ? facts_.back().is_table : reader_->is_compacted(topic);
+            if (!is_table) return fail_with(is_table.error());
+            facts_.push_back({.topic = topic,
+                              .partition = number,
+                              .first_offset = part.begin,
+                              .start_offset = part.begin,
+                              .is_table = *is_table});
+            inputs_.push_back({.end = part.end});
+        }
+        auto plan = plan_;
+        plan.number = schema_sample_records;
+        const auto sample = sample_topics(std::move(plan), memory_);
+        if (!sample) return fail_with(sample.error());
+        if (auto assigned = assign(facts_); !assigned) return assigned;
+        return inspect(*sample);
+    }
+
+    // An error is one of the query, as above.
+    outcome run() {
+        while (!printer_.has_failed()) {
+            const auto before = std::pair(rewinds(), unread());
+            const auto misfit = transform().status().misfit;
+            if (misfit && !has_unseen_input())
+                return std::unexpected(connect::data::stream_error{*misfit});
+            if (unread() > 0) {
+                read_pass();
+            } else if (print_result()) {
+                break;
+            }
+            if (before == std::pair(rewinds(), unread()))
+                printer_.fail_with("the inputs of the query wait for each other");
+        }
+        if (!printer_.has_failed()) add_warnings();
+        return {};
+    }
+
+  private:
+    struct input {
+        std::int64_t end = 0;
+        std::int64_t rejected = -1;  // the last bad record, which a later pass meets again
+        bool waits = false;          // until the next pass
+    };
+
+    void on_row_error(const connect::data::row_error&) override { ++skipped_rows_; }
+
+    outcome fail_with(const std::string& reason) {
+        printer_.fail_with(reason);
+        return {};
+    }
+
+    bool open_reader() {
+        auto opened = topic_reader::open(plan_);
+        if (!opened) printer_.fail_with(opened.error());
+        if (opened) reader_ = std::move(*opened);
+        return opened.has_value();
+    }
+
+    std::int64_t unread() const {
+        std::int64_t sum = 0;
+        for (std::size_t index = 0; index < inputs_.size(); ++index)
+            sum += std::max<std::int64_t>(inputs_[index].end - partitions()[index]->next_offset, 0);
+        return sum;
+    }
+
+    bool has_unseen_input() const {
+        for (std::size_t index = 0; index < inputs_.size(); ++index) {
+            const auto& from = *partitions()[index];
+            const bool is_unknown = from.role == connect::data::input_role::unknown;
+            if (is_unknown && from.next_offset < inputs_[index].end) return true;
+        }
+        return false;
+    }
+
+    bool print_result() {
+        transform().end_input();
+        const auto published = publish(now_us_);
+        if (!published) printer_.fail_with(published.error().problem.reason);
+        return published.value_or(false);
+    }
+
+    // One pass is enough, unless the query moves offsets back or makes a partition wait.
+    void read_pass() {
+        if (!reader_ && !open_reader()) return;
+        reader_->parts().clear();
+        for (std::size_t index = 0; index < inputs_.size(); ++index) {
+            const auto& from = *partitions()[index];
+            reader_->parts()[{from.topic, from.partition}] = {from.next_offset, inputs_[index].end};
+            inputs_[index].waits = false;
+        }
+        pass_ = rewinds();
+        while (continues() && !reader_->at_end()) {
+            transform().start_batch();
+            const auto came = reader_->poll(std::chrono::milliseconds(100), 10'000,
+                                            [this](const auto& each) { take_message(each); });
+            if (!came) return printer_.fail_with(came.error());
+            printer_.show_progress(*came, reader_->done());
+        }
+        for (std::size_t index = 0; index < inputs_.size() && continues(); ++index) {
+            if (!inputs_[index].waits) reach(*partitions()[index], inputs_[index].end);
+        }
+        if (pass_ != rewinds()) reader_->close();
+        reader_.reset();
+    }
+
+    bool continues() const { return !printer_.has_failed() && pass_ == rewinds(); }
+
+    void take_message(const connect::kafka::message& next) {
+        // Records arrive in runs of one partition.
+        while (facts_[last_].partition != next.partition || facts_[last_].topic != next.topic)
+            last_ = (last_ + 1) % facts_.size();
+        auto& from = inputs_[last_];
+        if (from.waits || !continues()) return;
+        memory_.clear();
+        const auto read = connect::kafka::topic_record_of(next, memory_);
+        const auto taken = take(*partitions()[last_], read, now_us_);
+        if (taken) {
+            from.waits = !*taken;
+        } else if (taken.error().is_of_statement) {
+            printer_.fail_with(taken.error().problem.reason);
+        } else if (read.offset > from.rejected) {
+            from.rejected = read.offset;
+            printer_.reject(read, taken.error().problem.reason);
+        }
+    }
+
+    void add_warnings() {
+        auto& query = transform();
+        for (const auto& problems :
+             {query.take_warnings(), query.missing_columns(), query.missing_members()}) {
+            for (const auto& each : problems)
+                printer_.warn(each.reason);
+        }
+        std::string_view reported;
+        for (std::size_t index = 0; index < facts_.size(); ++index) {
+            const auto& each = facts_[index];
+            const bool is_table = partitions()[index]->role == connect::data::input_role::table;
+            if (!is_table || each.first_offset == 0 || each.topic == reported) continue;
+            reported = each.topic;
+            printer_.warn(fmt::format(
+                "the oldest records of {} were removed, so the table may lack rows", each.topic));
+        }
+        if (skipped_rows_ > 0) printer_.warn(fmt::format("{} rows were skipped", skipped_rows_));
+    }
+
+    read_plan plan_;
+    query_printer& printer_;
+    std::unique_ptr<topic_reader> reader_;
+    // Both have the order of partitions().
+    std::vector<connect::data::partition_facts> facts_;
+    std::vector<input> inputs_;
+    std::size_t last_ = 0;
+    int pass_ = 0;  // rewinds() at its beginning
+    std::int64_t skipped_rows_ = 0;
+    std::int64_t now_us_ = base::wall_us();
+    connect::data::arena memory_;
+};
+
+}  // namespace
+
+int run_operator_query(connect::data::stream_definition definition, const broker_choice& broker,
+                       query_printer& printer) {
+    const auto refuse = [&](const connect::data::stream_problem& what) {
+        return refuse_query(definition.sql, {.at = what.at, .text = what.reason});
+    };
+    constexpr int flushed_rows = 1000;
+    std::int64_t rows = 0;
+    const auto on_row = [&](std::span<const transforms::sql::datum> row) {
+        return printer.add(row) && (++rows % flushed_rows != 0 || printer.flush());
+    };
+    auto cluster = cluster_of(broker);
+    if (!cluster) return exit_usage;
+    definition.registries = find_registries(broker, *cluster);
+    auto made = transforms::views::make_query(
+        definition, {.on_columns = [&](auto columns) { printer.set_columns(columns); },
+                     .on_row = on_row,
+                     .now_us = base::wall_us()});
+    if (!made) return refuse(made.error().front());
+    operator_query query(std::move(*made), std::move(*cluster), printer);
+    auto done = query.prepare();
+    if (done) done = query.run();
+    if (!done && done.error().is_of_registry) return fail("sql", done.error().problem.reason);
+    return done ? printer.finish() : refuse(done.error().problem);
+}
+
+}  // namespace weir::cli::verbs
