@@ -58,6 +58,29 @@ def check_includes(files, rules):
                     yield path, line, "arrow", f"{folder} may not include {into}"
 
 
+def child_of(folder, path, order):
+    """The name in the folder's order that the path belongs to."""
+    name, is_folder, _ = path.removeprefix(folder + "/").partition("/")
+    if is_folder:
+        return name
+    return stem if (stem := name.split(".")[0]) in order else "."
+
+
+def check_order(files, rules):
+    for folder, order in rules["order"].items():
+        for path, text in files.items():
+            if not is_cpp(path) or not path.startswith(folder + "/"):
+                continue
+            own = child_of(folder, path, order)
+            if own not in order:
+                yield path, 1, "order", f"{own} is not in the order of {folder} in rules.toml"
+                continue
+            later = order[order.index(own) + 1:]
+            for line, _, target in includes(text):
+                if target.startswith(folder + "/") and child_of(folder, target, order) in later:
+                    yield path, line, "order", f"{target} stands above this file in {folder}"
+
+
 def is_standard(header):
     return all(letter.islower() or letter.isdigit() or letter == "_" for letter in header)
 

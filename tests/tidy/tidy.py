@@ -17,9 +17,10 @@ ROOT = Path(__file__).resolve().parents[2]
 def violations(files, rules):
     """(path, line, rule, what is wrong) of a tree, given as path -> text."""
     found = []
-    for check in (arrows.check_includes, style.check_walls, style.check_classes, style.check_names,
-                  style.check_text, style.check_hosts, style.check_coroutines, style.check_openings,
-                  style.check_readmes, style.check_namespaces, arrows.check_dead_files):
+    for check in (arrows.check_includes, arrows.check_order, style.check_walls, style.check_classes,
+                  style.check_names, style.check_text, style.check_hosts, style.check_coroutines,
+                  style.check_openings, style.check_readmes, style.check_namespaces,
+                  arrows.check_dead_files):
         found += check(files, rules)
     return found + list(arrows.check_links(files))
 
