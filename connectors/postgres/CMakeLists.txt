@@ -17,7 +17,8 @@ weir_connector(postgres
   source/snapshot/copy_text.cpp source/snapshot/progress.cpp source/snapshot/reader.cpp
   source/snapshot/row_order.cpp source/snapshot/snapshot.cpp source/snapshot/window.cpp
   source/snapshot/watermark.cpp
-  source/source.cpp source/source_snapshot.cpp source/stream/assembler.cpp
+  source/source.cpp source/snapshot_phase.cpp
+  source/position_writer.cpp source/stream_phase.cpp source/stream/assembler.cpp
   source/stream/key_collisions.cpp source/stream/spill_disk.cpp source/stream/transaction_log.cpp
   source/stream_events.cpp types/decode.cpp types/shape_values.cpp types/text_bytes.cpp
   types/text_decimal.cpp types/text_nested.cpp types/text_time.cpp
@@ -45,15 +46,16 @@ weir_connector(postgres
   source/snapshot/chunk_query.cpp source/snapshot/condition.cpp source/snapshot/key_order.cpp
   source/snapshot/mode.cpp source/snapshot/plan.cpp source/snapshot/request.cpp
   source/snapshot/table_probe.cpp source/source_hooks.cpp
-  source/publication/topic_naming.cpp source/removal.cpp source/source_earlier.cpp
+  source/publication/topic_naming.cpp source/removal.cpp source/topic_flaws.cpp
   source/option_edits.cpp source/key_steps.cpp sink/written_columns.cpp
   sink/keyless_loads.cpp sink/type_checks.cpp database/used_types.cpp
   sink/field_lists.cpp
   source/source_plan.cpp sink/sink_plan.cpp sink/table_notes.cpp sink/other_writers.cpp
   database/table_parts.cpp sink/constraint_keeper.cpp sink/schema_follower.cpp sink/table_tree.cpp
-  sink/table_note.cpp sink/table_contents.cpp source/source_loading.cpp
-  source/source_offsets.cpp source/source_requests.cpp source/source_signals.cpp
-  source/source_tables.cpp source/table_reading.cpp types/codec.cpp types/exact_codec.cpp
+  sink/table_note.cpp sink/table_contents.cpp source/loading_topics.cpp
+  source/source_offsets.cpp source/backfill_requests.cpp source/signal_performer.cpp
+  source/table_follower.cpp source/source_state.cpp
+  source/table_reading.cpp types/codec.cpp types/exact_codec.cpp
   types/initial.cpp types/placeholder.cpp types/schema_book.cpp types/sql_hints.cpp
   source/rewrite_probe.cpp verify/cutover.cpp verify/record_steps.cpp
   verify/schema_comparison.cpp sink/hidden_columns.cpp sink/parent_parts.cpp sink/part_sql.cpp

@@ -6,6 +6,7 @@
 #include "base/time/clock.hpp"
 #include "connectors/postgres/source/check.hpp"
 #include "connectors/postgres/source/publication/handover.hpp"
+#include "connectors/postgres/source/rules/hashing.hpp"
 #include "connectors/postgres/source/slot/verdict.hpp"
 #include "connectors/postgres/source/table_reading.hpp"
 
@@ -14,10 +15,6 @@ namespace {
 
 using std::chrono::milliseconds;
 
-// How often a position without records is worth a commit.
-constexpr milliseconds idle_position{5'000};
-// How often a source that streams a former publication checks whether it can switch.
-constexpr milliseconds former_again{10'000};
 // The host commits between two polls, so a poll that waits for a commit returns soon.
 constexpr milliseconds claim_wait{5};
 
@@ -43,66 +40,39 @@ sdk::outcome postgres_source::create(const sdk::host& host, const sdk::settings&
 
 postgres_source::postgres_source(const sdk::host& host, source_settings settings,
                                  stored_position stored)
-    : host_(host),
-      settings_(std::move(settings)),
-      stored_(std::move(stored)),
-      columns_(settings_.events.columns, stored_.columns),
-      distinct_keys_(settings_.distinct_keys.value_or(!stored_.log || stored_.log->distinct_keys)),
-      metrics_(host, settings_.events.prefix),
-      watch_(host, settings_),
-      given_(stored_.log),
-      mark_(settings_) {
-    offsets_.of_earlier = stored_.earlier;
-    settings_.events.has_debezium_defaults =
-        stored_.log ? stored_.log->has_debezium_defaults : !stored_.earlier.has_own_defaults;
-    if (!given_) return;
-    // While the server is away from the start, that is how far behind we are.
-    metrics_.counts().last_commit_us = given_->transaction != 0 ? given_->committed_us : 0;
-    confirmed_ = given_->at;
-    waiting_signals_ = given_->signals;
-}
+    : task_(host, std::move(settings), std::move(stored)) {}
 
 postgres_source::~postgres_source() {
-    stop_.request_stop();
-    watch_.request_stop();
-    if (auto* reads = events_ ? events_->backfilling() : nullptr) reads->request_stop();
-    const bool drops = settings_.slot.drop_on_stop && was_opened_;
+    task_.request_stop();
+    if (auto* reads = task_.backfilling()) reads->request_stop();
+    const bool drops = task_.settings.slot.drop_on_stop && was_opened_;
     close();
     if (!drops) return;
-    auto session = sql_session::open(server_of(settings_, {}));
+    auto session = sql_session::open(server_of(task_.settings, {}));
     const auto dropped =
-        session ? drop_slot(**session, settings_.slot.name) : std::unexpected(session.error());
+        session ? drop_slot(**session, task_.settings.slot.name) : std::unexpected(session.error());
     if (!dropped)
-        host_.warn("replication slot " + settings_.slot.name +
-                   " could not be dropped and still retains WAL: " + dropped.error().text);
+        task_.host.warn("replication slot " + task_.settings.slot.name +
+                        " could not be dropped and still retains WAL: " + dropped.error().text);
 }
 
 void postgres_source::request_stop() {
-    stop_.request_stop();
-    watch_.request_stop();
-    stop_woken_.notify_all();
-}
-
-void postgres_source::wait(milliseconds timeout) {
-    std::unique_lock lock(stop_mutex_);
-    stop_woken_.wait_for(lock, stop_.get_token(), timeout, [] { return false; });
+    task_.request_stop();
 }
 
 void postgres_source::close() {
     interrupts_.reset();
-    if (events_) events_->detach();
-    heartbeat_.reset();
-    replication_.reset();
-    snapshot_.reset();
-    opened_ = {};
-    metrics_.counts().connected = false;
-    metrics_.counts().caught_up = false;
-    phase_ = phase::closed;
+    stream_.close();
+    snapshot_.close();
+    task_.opened = {};
+    task_.metrics.counts().connected = false;
+    task_.metrics.counts().caught_up = false;
+    task_.phase = source_phase::closed;
 }
 
 sdk::outcome postgres_source::fail(const open_failure& why) {
     close();
-    metrics_.publish(base::wall_us());
+    task_.metrics.publish(base::wall_us());
     // The next try looks for a way around it, once.
     if (why.lacks_publication && !std::exchange(lacked_publication_, true)) {
         lacks_publication_ = true;
@@ -113,62 +83,64 @@ sdk::outcome postgres_source::fail(const open_failure& why) {
 
 sdk::outcome postgres_source::poll(milliseconds timeout, sdk::source_batch& into) {
     if (deferred_) return *std::exchange(deferred_, std::nullopt);
-    if (stop_.stop_requested()) {
-        ++batches_;
+    if (task_.stop.stop_requested()) {
+        ++task_.batches;
         into.open = unit_is_open_;
-        if (loading_) into.set_loading(*loading_);
+        if (loading_.list()) into.set_loading(*loading_.list());
         return sdk::ok();
     }
     if (auto beyond = end_beyond_lag()) return *beyond;
-    if (lost_server_ && !unit_is_open_) return fail(*std::exchange(lost_server_, std::nullopt));
-    if (phase_ == phase::closed) {
+    if (const auto lost = unit_is_open_ ? std::nullopt : tables_.take_lost_server())
+        return fail(*lost);
+    if (task_.phase == source_phase::closed) {
         if (auto opened = open(); !opened.is_ok()) return opened;
     }
-    if (phase_ == phase::streaming && events_->is_at_stop()) {
-        auto begun = opened_.exporter ? begin_rest() : end_former();
+    if (task_.phase == source_phase::streaming && task_.events->is_at_stop()) {
+        auto begun = task_.opened.exporter ? begin_rest() : end_former();
         if (!begun.is_ok()) return begun;
     }
-    if (phase_ == phase::claiming && has_given_claim() && committed_batches_ >= claimed_in_) {
+    if (task_.phase == source_phase::claiming && positions_.is_claim_committed()) {
         if (auto made = make_slot(); !made.is_ok()) return made;
     }
-    if (writer_) writer_->start_batch();
+    if (task_.writer) task_.writer->start_batch();
     into.open = unit_is_open_;
-    positions_.clear();
+    task_.positions.clear();
     sdk::outcome out;
-    switch (phase_) {
-        case phase::claiming:
+    switch (task_.phase) {
+        case source_phase::claiming:
             poll_claim(timeout, into);
             break;
-        case phase::snapshot:
+        case source_phase::snapshot:
             out = poll_snapshot(timeout, into);
             break;
-        case phase::streaming:
+        case source_phase::streaming:
             out = poll_stream(timeout, into);
             break;
-        case phase::ended:
-            poll_ended(timeout);
+        case source_phase::ended:
+            if (const auto adopted = flaws_.check_database(timeout)) positions_.give(*adopted);
             break;
-        case phase::closed:
-            wait(timeout);
+        case source_phase::closed:
+            task_.wait(timeout);
             break;
     }
     tell_notices();
-    if (exact_ && exact_->failure()) {
-        const auto why = fail(failure_from(*exact_->failure(), "cannot read a table's definition"));
+    if (task_.exact && task_.exact->failure()) {
+        const auto why =
+            fail(failure_from(*task_.exact->failure(), "cannot read a table's definition"));
         return why.status == WEIR_RETRY ? sdk::restart(why.reason) : why;
     }
     if (!out.is_ok()) return out;
-    if (writer_) into.records = writer_->records();
-    ++batches_;
+    if (task_.writer) into.records = task_.writer->records();
+    ++task_.batches;
     unit_is_open_ = into.open;
-    if (!positions_.empty() && given_) unconfirmed_.push_back({batches_, given_->at});
-    give_loading(into);
-    into.positions = positions_;
-    metrics_.counts().log_end = watch_.log_end();
-    metrics_.publish(base::wall_us());
-    if (const auto* reads = events_ ? events_->backfilling() : nullptr)
-        metrics_.publish_backfill(reads->progress());
-    host_.set_problem(current_problem());
+    if (!task_.positions.empty() && task_.given) stream_.note_given();
+    if (into.open) requests_.note_open_batch();
+    loading_.give(into);
+    into.positions = task_.positions;
+    task_.metrics.counts().log_end = task_.watch.log_end();
+    task_.metrics.publish(base::wall_us());
+    if (const auto* reads = task_.backfilling()) task_.metrics.publish_backfill(reads->progress());
+    task_.host.set_problem(tables_.current_problem());
     return sdk::ok();
 }
 
@@ -177,55 +149,70 @@ static_assert(static_cast<std::uint32_t>(record_form::first_release) == first_re
 
 // What a source began with holds until records.version says another one.
 void postgres_source::choose_record_form() {
-    const auto stored = static_cast<record_form>(opened_.at.records);
-    const auto form = settings_.form.value_or(stored);
-    settings_.events.form = form;
-    if (form == record_form::first_release && !settings_.form)
-        host_.info(
+    const auto stored = static_cast<record_form>(task_.opened.at.records);
+    const auto form = task_.settings.form.value_or(stored);
+    task_.settings.events.form = form;
+    if (form == record_form::first_release && !task_.settings.form)
+        task_.host.info(
             "this source was created by an earlier release of Weir and keeps that release's record "
             "keys and topic names. To use Debezium's, set records.version = 2; see "
             "docs/POSTGRES.md");
 }
 
 void postgres_source::tell_notices() {
-    if (!writer_) return;
-    for (const auto& each : writer_->take_notices())
-        if (!findings_.contains(each)) host_.warn(each);
+    if (!task_.writer) return;
+    for (const auto& each : task_.writer->take_notices())
+        if (!tables_.has_reported(each)) task_.host.warn(each);
 }
 
 // ---- opening -----------------------------------------------------------------------------------
 
 sdk::outcome postgres_source::open() {
-    loading_is_stale_ = true;
-    if (has_finished(settings_, given_, stored_.tables)) {
-        host_.info("the snapshot is complete: snapshot.mode is initial_only");
-        phase_ = phase::ended;
-        database_check_.due_at = clock::now();
+    loading_.mark_stale();
+    if (has_finished(task_.settings, task_.given, task_.stored.tables)) {
+        task_.host.info("the snapshot is complete: snapshot.mode is initial_only");
+        task_.phase = source_phase::ended;
+        flaws_.request_database_check();
         return sdk::ok();
     }
     if (auto chosen = choose_key_hash(); !chosen.is_ok()) return chosen;
-    auto opened = open_stream(host_, settings_,
-                              {.at = given_,
-                               .claim = stored_.claim,
-                               .history = history(),
+    auto opened = open_stream(task_.host, task_.settings,
+                              {.at = task_.given,
+                               .claim = task_.stored.claim,
+                               .history = task_.history(),
                                .is_first = !was_opened_,
                                .lacks_publication = lacks_publication_,
-                               .waits_for_slot = slot_tries_ > 0 && !settings_.slot.retries,
-                               .stop = stop_.get_token(),
-                               .earlier = stored_.earlier});
+                               .waits_for_slot = slot_tries_ > 0 && !task_.settings.slot.retries,
+                               .stop = task_.stop.get_token(),
+                               .earlier = task_.stored.earlier});
     if (!opened) return fail(count_try(std::move(opened.error())));
-    opened_ = std::move(*opened);
+    task_.opened = std::move(*opened);
     lacks_publication_ = false;
     slot_tries_ = 0;
-    report(opened_.captured.findings);
-    note_flaw(opened_.flaw);
-    if (auto followed = follow_topics(); !followed.is_ok()) return followed;
-    return opened_.claim ? await_claim() : begin_reading();
+    tables_.report(task_.opened.captured.findings);
+    flaws_.note_flaw(task_.opened.flaw);
+    if (auto followed = flaws_.follow_topics(); !followed.is_ok()) return followed;
+    return task_.opened.claim ? await_claim() : begin_reading();
+}
+
+// The salt is random, so that a key cannot be reversed by guessing values.
+sdk::outcome postgres_source::choose_key_hash() {
+    if (!task_.distinct_keys || task_.settings.events.columns.hiding().empty()) return sdk::ok();
+    if (task_.columns.state().key_secret.empty()) {
+        auto salt = random_salt();
+        if (!salt) return sdk::retry("cannot generate a random salt for record keys");
+        task_.columns.set_key_secret(std::move(*salt));
+    }
+    task_.settings.events.key_hash = {.is = column_change::kind::hash,
+                                      .algorithm = "SHA-256",
+                                      .salt = task_.columns.state().key_secret,
+                                      .second_version = true};
+    return sdk::ok();
 }
 
 sdk::outcome postgres_source::await_claim() {
     if (!unit_is_open_) {
-        phase_ = phase::claiming;
+        task_.phase = source_phase::claiming;
         return sdk::ok();
     }
     // The host commits nothing inside a unit, and the rest of this one will never arrive.
@@ -233,80 +220,81 @@ sdk::outcome postgres_source::await_claim() {
     return sdk::restart("the slot must be recreated, so an incomplete transaction is discarded");
 }
 
-// Only the former slot shows whether deletes are skipped, so that flaw is stored with the claim.
-bool postgres_source::has_given_claim() const {
-    return opened_.claim == stored_.claim && stored_.earlier == offsets_.of_earlier;
-}
-
 void postgres_source::poll_claim(milliseconds timeout, sdk::source_batch& into) {
     into.drained = true;
-    if (has_given_claim()) return wait(std::min(timeout, claim_wait));
-    stored_.claim = opened_.claim;
-    claimed_in_ = batches_ + 1;
-    offsets_.claim = offset_of(*stored_.claim);
-    positions_.push_back({sdk::text(claim_partition), sdk::text(offsets_.claim)});
-    // A snapshot that starts over must produce the same keys.
-    give_columns();
-    give_earlier();
+    if (positions_.has_given_claim()) return task_.wait(std::min(timeout, claim_wait));
+    positions_.give_claim();
 }
 
 sdk::outcome postgres_source::make_slot() {
-    const auto made = make_claimed_slot(host_, settings_, columns_, opened_, stop_.get_token());
+    const auto made = make_claimed_slot(task_.host, task_.settings, task_.columns, task_.opened,
+                                        task_.stop.get_token());
     return made ? begin_reading() : fail(made.error());
 }
 
 sdk::outcome postgres_source::begin_reading() {
-    if (!opened_.continues) forget_confirmed();
-    if (!opened_.continues && events_) events_->drop_backfill();
-    confirmed_ = std::max(confirmed_, opened_.flushed);
-    if (stored_.tables && given_) pass_gap(*given_, opened_, *stored_.tables);
-    watch_.know(opened_.captured.state);
-    watch_.start(opened_.catalogue->place());
-    follow_options(opened_.types);
-    types_ = std::move(opened_.types);
-    if (!writer_) {
-        settings_.events.database = opened_.server.database;
-        settings_.events.checks_encoding = opened_.server.lacks_encoding;
+    stream_.follow_slot();
+    if (!task_.opened.continues && task_.events) task_.events->drop_backfill();
+    if (task_.stored.tables && task_.given)
+        pass_gap(*task_.given, task_.opened, *task_.stored.tables);
+    task_.watch.know(task_.opened.captured.state);
+    task_.watch.start(task_.opened.catalogue->place());
+    flaws_.follow_options(task_.opened.types);
+    task_.types = std::move(task_.opened.types);
+    if (!task_.writer) {
+        task_.settings.events.database = task_.opened.server.database;
+        task_.settings.events.checks_encoding = task_.opened.server.lacks_encoding;
         choose_record_form();
-        writer_ = std::make_unique<event_writer>(settings_.events, types_);
+        task_.writer = std::make_unique<event_writer>(task_.settings.events, task_.types);
     } else {
-        writer_->types_changed();
+        task_.writer->types_changed();
     }
-    opened_.at.records = static_cast<std::uint32_t>(settings_.events.form);
-    opened_.at.distinct_keys = distinct_keys_;
-    opened_.at.has_debezium_defaults = settings_.events.has_debezium_defaults;
-    if (!events_) {
+    task_.opened.at.records = static_cast<std::uint32_t>(task_.settings.events.form);
+    task_.opened.at.distinct_keys = task_.distinct_keys;
+    task_.opened.at.has_debezium_defaults = task_.settings.events.has_debezium_defaults;
+    if (!task_.events) {
         create_events();
-    } else if (!events_->is_open() &&
-               (opened_.at.at != events_->resume_at() || events_->is_at_stop())) {
+    } else if (!task_.events->is_open() &&
+               (task_.opened.at.at != task_.events->resume_at() || task_.events->is_at_stop())) {
         // Not where it was: after a gap that was accepted, or with another snapshot.
-        events_->start(opened_.at);
+        task_.events->start(task_.opened.at);
     }
     was_opened_ = true;
-    if (opened_.exported.empty() || opened_.exporter) return begin_stream();
-    marked_at_ = batches_;
+    if (task_.opened.exported.empty() || task_.opened.exporter) return begin_stream();
+    stream_.note_new_slot();
     // A table that comes into the file from now on is told by its absence.
-    stored_.tables = tables_of_snapshot(opened_);
-    tables_are_due_ = true;
+    task_.stored.tables = tables_of_snapshot(task_.opened);
+    task_.tables_are_due = true;
     return begin_snapshot();
 }
 
-// Places in the log of another slot, or of another server.
-void postgres_source::forget_confirmed() {
-    confirmed_ = {};
-    for (auto& each : unconfirmed_)
-        each.at = {};
+void postgres_source::create_events() {
+    if (task_.settings.events.format == event_format::exact) {
+        task_.exact = std::make_unique<exact_events>(
+            exact_events::tools{task_.host, task_.settings, task_.opened, *task_.writer,
+                                task_.types, task_.columns,
+                                std::bind_front(&table_follower::suspect, &tables_),
+                                std::bind_front(&topic_flaws::note_changed_rows, &flaws_)},
+            std::exchange(task_.stored.layouts, {}));
+    }
+    task_.events = std::make_unique<stream_events>(
+        stream_events::tools{task_.host, &task_.settings, task_.writer.get(), &task_.types,
+                             &task_.metrics, &task_.columns, task_.exact.get(),
+                             std::bind_front(&table_follower::note_described, &tables_),
+                             std::bind_front(&signal_performer::receive, &signals_),
+                             std::bind_front(&table_follower::note_streamed_partition, &tables_)});
+    task_.events->start(task_.opened.at);
 }
 
 // Debezium's slot.max.retries and slot.retry.delay.ms.
 open_failure postgres_source::count_try(open_failure why) {
     if (!why.is_in_use) return why;
     ++slot_tries_;
-    if (settings_.slot.retries && slot_tries_ > *settings_.slot.retries) {
+    if (task_.settings.slot.retries && slot_tries_ > *task_.settings.slot.retries) {
         why.text += "; giving up because slot.max.retries was reached";
         why.retriable = false;
-    } else if (settings_.slot.retry_delay > milliseconds(0)) {
-        wait(settings_.slot.retry_delay);
+    } else if (task_.settings.slot.retry_delay > milliseconds(0)) {
+        task_.wait(task_.settings.slot.retry_delay);
     }
     return why;
 }
@@ -314,48 +302,108 @@ open_failure postgres_source::count_try(open_failure why) {
 // The former publication's stream is where the configured one has everything: a stream of that goes
 // on from here.
 sdk::outcome postgres_source::end_former() {
-    const auto& now = opened_.captured.publication;
-    if (stored_.tables) {
-        auto handed =
-            hand_over(*opened_.catalogue, opened_.at.publication, now.name, *stored_.tables);
+    const auto& now = task_.opened.captured.publication;
+    if (task_.stored.tables) {
+        auto handed = hand_over(*task_.opened.catalogue, task_.opened.at.publication, now.name,
+                                *task_.stored.tables);
         if (!handed) return fail(failure_from(handed.error(), "cannot read the publications"));
-        tables_are_due_ = true;
+        task_.tables_are_due = true;
     }
-    host_.info("all changes of publication " + opened_.at.publication +
-               " were read; switching to publication " + now.name);
-    given_ = events_->reached();
-    given_->publication_id = now.id;
-    given_->publication = now.name;
+    task_.host.info("all changes of publication " + task_.opened.at.publication +
+                    " were read; switching to publication " + now.name);
+    task_.given = task_.events->reached();
+    task_.given->publication_id = now.id;
+    task_.given->publication = now.name;
     close();
     return open();
 }
 
 sdk::outcome postgres_source::begin_stream() {
-    if (auto began = start_stream(settings_, *opened_.replication, opened_.at); !began)
-        return fail(began.error());
-    replication_ = std::make_unique<replication>(
-        std::move(opened_.replication),
-        replication_options{.status_interval = settings_.status_interval,
-                            .server_ends = [this] { return watch_.server_ends(); }},
-        confirmed_);
+    if (auto began = stream_.connect(); !began) return fail(began.error());
     interrupts_.reset();
-    interrupts_ = std::make_unique<on_stop>(stop_.get_token(), [this] {
-        replication_->request_stop();
-        opened_.catalogue->interrupt();
-    });
-    events_->attach(*replication_, *opened_.catalogue, opened_);
-    events_->stop_at(opened_.exporter ? opened_.exported_at : opened_.former_until.value_or(lsn()));
-    former_since_ = clock::now();
-    if (!opened_.exporter && !opened_.is_former) begin_backfill();
-    if (!heartbeat_ && settings_.heartbeat > milliseconds(0))
-        heartbeat_ = std::make_unique<heartbeat>(
-            host_, heartbeat_options{.server = server_of(settings_, {}, opened_.catalogue->place()),
-                                     .every = settings_.heartbeat,
-                                     .statement = settings_.heartbeat_statement,
-                                     .slot = settings_.slot.name});
-    phase_ = phase::streaming;
-    metrics_.counts().connected = true;
-    host_.info("streaming from " + to_text(opened_.at.at) + " of slot " + settings_.slot.name);
+    interrupts_ =
+        std::make_unique<on_stop>(task_.stop.get_token(), [this] { stream_.request_stop(); });
+    stream_.attach();
+    if (!task_.opened.exporter && !task_.opened.is_former) tables_.begin_backfill();
+    stream_.start_heartbeat();
+    task_.phase = source_phase::streaming;
+    task_.metrics.counts().connected = true;
+    task_.host.info("streaming from " + to_text(task_.opened.at.at) + " of slot " +
+                    task_.settings.slot.name);
+    return sdk::ok();
+}
+
+// ---- the snapshot ------------------------------------------------------------------------------
+
+// The stream is where the other slot's snapshot was taken.
+sdk::outcome postgres_source::begin_rest() {
+    interrupts_.reset();
+    stream_.disconnect();
+    task_.opened.at.publication_id = task_.opened.captured.publication.id;
+    task_.opened.at.publication = task_.opened.captured.publication.name;
+    task_.opened.at.at = task_.opened.exported_at;
+    task_.opened.at.transaction = 0;
+    task_.opened.at.committed_us = 0;
+    return begin_snapshot();
+}
+
+sdk::outcome postgres_source::begin_snapshot() {
+    snapshot_.begin();
+    interrupts_ =
+        std::make_unique<on_stop>(task_.stop.get_token(), [this] { snapshot_.request_stop(); });
+    task_.phase = source_phase::snapshot;
+    return sdk::ok();
+}
+
+sdk::outcome postgres_source::poll_snapshot(milliseconds timeout, sdk::source_batch& into) {
+    using batch_end = snapshot_phase::batch_end;
+    // Readers learn that the topics are loading before they get a row.
+    if (loading_.update() && !into.open) return sdk::ok();
+    const auto end = snapshot_.fill(timeout);
+    if (end == batch_end::snapshot) return end_snapshot(into);
+    if (end == batch_end::failure) {
+        const auto why = fail(failure_from(snapshot_.error(), "the snapshot failed"));
+        return why.status == WEIR_RETRY ? sdk::restart(why.reason) : why;
+    }
+    into.open = end == batch_end::within_unit;
+    if (!into.open) positions_.give(task_.opened.at);
+    return sdk::ok();
+}
+
+sdk::outcome postgres_source::end_snapshot(sdk::source_batch& into) {
+    loading_.mark_stale();
+    const bool has_left_out = snapshot_.finish();
+    const bool is_done = task_.settings.snapshot.mode == snapshot_mode::initial_only;
+    if (is_done && has_left_out) {
+        // No stream comes in which they could be read: another snapshot, of them alone.
+        snapshot_.keep_left_out();
+        into.open = true;
+        close();
+        return sdk::ok();
+    }
+    interrupts_.reset();
+    snapshot_.close();
+    task_.opened.at.snapshot = snapshot_state::complete;
+    task_.opened.at.snapshot_at = {};
+    task_.opened.exported.clear();
+    into.open = false;
+    into.drained = true;
+    task_.events->start(task_.opened.at);
+    if (is_done || task_.opened.exporter || task_.opened.has_temporary_slot || has_left_out) {
+        positions_.give(task_.opened.at);
+        close();
+        // Else the next poll opens the stream of the slot that was there before, with the tables
+        // as they are by then.
+        if (is_done) task_.phase = source_phase::ended;
+        return sdk::ok();
+    }
+    const auto at = task_.opened.at;
+    if (auto began = begin_stream(); !began.is_ok()) {
+        // What was read is good all the same; the next poll opens a stream.
+        task_.phase = source_phase::closed;
+        if (began.status == WEIR_FATAL) deferred_ = std::move(began);
+    }
+    positions_.give(at);
     return sdk::ok();
 }
 
@@ -363,99 +411,77 @@ sdk::outcome postgres_source::begin_stream() {
 
 sdk::outcome postgres_source::poll_stream(milliseconds timeout, sdk::source_batch& into) {
     // The host looks for earlier records in a loading topic, so the first list precedes any row.
-    if (!loading_ && update_loading() && !loading_->empty()) return sdk::ok();
+    if (!loading_.list() && loading_.update() && !loading_.list()->empty()) return sdk::ok();
     // A requested read may end within one poll. The host must see it begin.
-    if (has_request_ && update_loading()) return sdk::ok();
-    if ((needs_survey_ || watch_.has_other_tables()) && !events_->is_open()) take_other_tables();
-    // A transaction held back the publication that is to follow.
-    const bool asks_again = opened_.is_former && !opened_.former_until && !events_->is_open() &&
-                            clock::now() - former_since_ >= former_again;
-    if (asks_again) {
+    if (requests_.needs_position() && loading_.update()) return sdk::ok();
+    if ((tables_.needs_survey() || task_.watch.has_other_tables()) && !task_.events->is_open())
+        tables_.take_other_tables();
+    if (stream_.should_reopen()) {
         close();
         if (auto opened = open(); !opened.is_ok()) return opened;
-        if (phase_ != phase::streaming) return sdk::ok();
+        if (task_.phase != source_phase::streaming) return sdk::ok();
     }
-    const auto now = clock::now();
-    const bool heartbeat_is_due = settings_.heartbeat_records && !events_->is_open() &&
-                                  now - heartbeat_given_at_ >= settings_.heartbeat;
-    if (heartbeat_is_due) {
-        heartbeat_given_at_ = now;
-        writer_->heartbeat(base::wall_us());
-    }
+    stream_.write_heartbeat();
     const auto failed =
-        events_->fill(timeout, static_cast<std::size_t>(settings_.batch_records_max));
-    into.open = events_->is_open();
-    into.drained = !into.open && !events_->has_more();
-    note_key_collisions();
-    has_fresh_survey_ = false;
-    if (exact_ && !into.open && !failed && (unit_is_open_ || !writer_->records().empty()))
-        look_for_rewrites();
-    if (needs_survey_ && !into.open && !failed) take_other_tables();
-    if (!waiting_signals_.empty() && !into.open && !failed) perform_waiting_signals();
-    if (events_->reached().at >= opened_.captured.server.now) columns_.forget_dropped();
-    const bool has_records = !writer_->records().empty();
-    const bool is_behind = given_ && given_->at != events_->reached().at;
-    const bool is_due =
-        has_records || tables_are_due_ || columns_.has_changed() ||
-        (exact_ && exact_->has_changed()) ||
-        (is_behind && (watch_.server_ends() || clock::now() - position_given_at_ >= idle_position));
-    if (!into.open && (events_->take_watermark() || has_request_ || is_due))
-        give(events_->reached());
+        task_.events->fill(timeout, static_cast<std::size_t>(task_.settings.batch_records_max));
+    into.open = task_.events->is_open();
+    into.drained = !into.open && !task_.events->has_more();
+    tables_.note_key_collisions();
+    tables_.expire_survey();
+    if (task_.exact && !into.open && !failed && (unit_is_open_ || !task_.writer->records().empty()))
+        tables_.look_for_rewrites();
+    if (tables_.needs_survey() && !into.open && !failed) tables_.take_other_tables();
+    if (!signals_.waiting().empty() && !into.open && !failed) signals_.perform_waiting();
+    if (task_.events->reached().at >= task_.opened.captured.server.now)
+        task_.columns.forget_dropped();
+    const bool has_records = !task_.writer->records().empty();
+    const bool is_due = positions_.is_due();
+    if (!into.open && (task_.events->take_watermark() || requests_.needs_position() || is_due))
+        positions_.give(task_.events->reached());
     // The host discards the batch of a failed poll, and tables and columns are given only once.
-    if (failed && !has_records && positions_.empty()) return fail(*failed);
-    update_loading();  // a failure closes the source, which keeps the list as it is
+    if (failed && !has_records && task_.positions.empty()) return fail(*failed);
+    loading_.update();  // a failure closes the source, which keeps the list as it is
     if (failed) deferred_ = fail(*failed);
     return sdk::ok();
 }
 
-void postgres_source::give(const position& at) {
-    given_ = at;
-    given_->signals = waiting_signals_;
-    note_backfill_queue();
-    position_given_at_ = clock::now();
-    offsets_.log = offset_of(*given_);
-    positions_.push_back({sdk::text(log_partition), sdk::text(offsets_.log)});
-    // From now on the position identifies the slot. An empty offset deletes the claim.
-    if (std::exchange(stored_.claim, std::nullopt))
-        positions_.push_back({sdk::text(claim_partition), sdk::text("")});
-    give_columns();
-    stored_.earlier.next = earlier_events::snapshot::none;
-    give_earlier();
-    if (exact_) exact_->give_positions(positions_);
-    if (!tables_are_due_ || !stored_.tables) return;
-    tables_are_due_ = false;
-    offsets_.tables = offset_of(*stored_.tables);
-    positions_.push_back({sdk::text(tables_partition), sdk::text(offsets_.tables)});
+sdk::outcome postgres_source::serve_snapshot(std::string_view request, std::string_view& progress) {
+    std::vector<backfill_entry> tables;
+    auto done = requests_.check_phase();
+    if (done.is_ok())
+        done = request.empty() ? requests_.list_progress(tables) : perform_request(request, tables);
+    if (!done.is_ok()) return done;
+    progress_json_ = progress_json(tables, task_.opened.captured.tables);
+    progress = progress_json_;
+    return sdk::ok();
+}
+
+sdk::outcome postgres_source::perform_request(std::string_view json,
+                                              std::vector<backfill_entry>& changed) {
+    const auto request = parse_snapshot_request(json);
+    if (!request) return {WEIR_BAD_RECORD, request.error()};
+    if (task_.events->is_open()) return sdk::retry("the source is reading a large transaction");
+    tables_.expire_survey();
+    if (request->signal) return signals_.perform(*request->signal);
+    return requests_.perform(*request, changed);
 }
 
 sdk::outcome postgres_source::committed(std::uint64_t batches) {
-    committed_batches_ = batches;
-    lsn done;
-    while (!unconfirmed_.empty() && unconfirmed_.front().batch <= batches) {
-        if (marked_at_ && unconfirmed_.front().batch > *marked_at_) {
-            marked_at_.reset();
-            mark_.clear();
-        }
-        done = std::max(done, unconfirmed_.front().at);
-        unconfirmed_.pop_front();
-    }
-    if (!done.is_set()) return sdk::ok();
-    lacked_publication_ = false;
-    confirmed_ = std::max(confirmed_, done);
-    if (replication_) replication_->confirm(confirmed_);
+    task_.committed_batches = batches;
+    if (stream_.confirm()) lacked_publication_ = false;
     return sdk::ok();
 }
 
 // The watch has dropped the slot, or is about to, wherever the source was.
 std::optional<sdk::outcome> postgres_source::end_beyond_lag() {
-    const auto ended = watch_.ended();
+    const auto ended = task_.watch.ended();
     if (!ended) return std::nullopt;
     if (!ended->dropped)
         return fail({.text = ended->reason + ": dropping the slot", .retriable = true});
     return fail({.text = ended->reason +
                          ": the slot was dropped to keep the server's disk from filling "
                          "up. To resume, " +
-                         reset_advice(settings_) +
+                         reset_advice(task_.settings) +
                          ", or set on_gap to \"resnapshot\" or \"accept\""});
 }
 
