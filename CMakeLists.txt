@@ -20,13 +20,13 @@ set(folders base config broker/protocol broker/io broker/io/asio broker/log brok
             broker/controller broker/replication broker/coordinator broker/network broker/api
             broker/security broker/rpc broker/server connect/sdk)
 if(PROJECT_IS_TOP_LEVEL OR WEIR_PROGRAM)
-  list(APPEND folders broker/client connect/limits connect/data connect/converters connect/plugin
-       connect/pipeline connect/configs connect/kafka connect/worker/errors connect/stores
-       connect/worker/state connect/worker connect/herder/offsets connect/herder/changes
-       connect/herder connect/http connect/rest connect/configs/migration connect/avro
-       connect/registry/core connect/registry transforms/smt transforms/sql transforms/streams
-       transforms/views connectors/file connectors/generator connectors/http connectors/prometheus
-       connectors/postgres cli)
+  list(APPEND folders base/compress broker/client connect/limits connect/data connect/converters
+       connect/plugin connect/pipeline connect/configs connect/kafka connect/worker/errors
+       connect/stores connect/worker/state connect/worker connect/herder/offsets
+       connect/herder/changes connect/herder connect/http connect/rest connect/configs/migration
+       connect/avro connect/registry/core connect/registry transforms/smt transforms/sql
+       transforms/streams transforms/views connectors/file connectors/generator connectors/http
+       connectors/prometheus connectors/postgres cli)
 endif()
 if(PROJECT_IS_TOP_LEVEL)
   enable_testing()

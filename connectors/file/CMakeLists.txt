@@ -1,17 +1,12 @@
 # plugin.cpp has the entry symbol; it is in the plugin only.
-find_package(ZLIB REQUIRED)
-find_package(LibLZMA REQUIRED)
-find_package(BZip2 REQUIRED)
-find_library(ZSTD_LIBRARY zstd REQUIRED)
-
 set(source_files
-  source/batch.cpp source/bzip2.cpp source/container_line.cpp source/content.cpp source/disk.cpp
-  source/file_source.cpp source/format.cpp source/glob.cpp source/gzip.cpp source/json_line.cpp
+  source/batch.cpp source/container_line.cpp source/content.cpp source/disk.cpp
+  source/file_source.cpp source/format.cpp source/glob.cpp source/json_line.cpp
   source/log_time.cpp source/position.cpp source/reader.cpp source/text_encoding.cpp
   source/position_outbox.cpp source/scheduler.cpp source/scheduler_rest.cpp source/tracker.cpp
-  source/unfinished.cpp source/xz.cpp source/zstd.cpp)
+  source/unfinished.cpp)
 set(sink_files
-  sink/compressor.cpp sink/file_sink.cpp sink/output_file.cpp
+  sink/file_sink.cpp sink/output_file.cpp
   sink/partition_files.cpp sink/path_template.cpp sink/rows.cpp
   sink/value_text.cpp)
 set(cold_files
@@ -24,7 +19,7 @@ set(cold_files
   source/written_path.cpp sink/plan.cpp source/plan.cpp)
 
 weir_connector(file ${source_files} ${sink_files} COLD ${cold_files}
-  LINK ZLIB::ZLIB LibLZMA::LibLZMA BZip2::BZip2 ${ZSTD_LIBRARY} weir_regex)
+  LINK weir_compress weir_regex)
 # Tests replace these.
 set_source_files_properties(source/disk.cpp source/watcher.cpp
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/compress/whole_gzip.hpp"
 #include "base/time/clock.hpp"
-#include "connectors/http/gzip.hpp"
 #include "connectors/http/hash.hpp"
 #include "connectors/http/sink_servers.hpp"
 
@@ -241,7 +241,8 @@ void http_sink::send(std::uint32_t request) {
         auto packed = free_buffer();
         // Some servers count what is sent, others what it is unpacked: neither grows.
         const auto most = std::max<std::size_t>(options_.limits.bytes_max, body->size());
-        if (gzip(*body, *packed) && packed->size() <= most) {
+        // Level 1, because the network is faster than the higher levels.
+        if (base::gzip(*body, 1, *packed) && packed->size() <= most) {
             body = packed;
             out.headers.emplace_back("Content-Encoding", "gzip");
         }

@@ -4,7 +4,7 @@
 // splitter and events lose none of their bytes; decoders make no more than there is room for.
 #include <string>
 
-#include "connectors/file/source/inflate.hpp"
+#include "connectors/file/source/content.hpp"
 #include "connectors/file/source/join.hpp"
 #include "connectors/file/source/position.hpp"
 #include "connectors/file/source/split.hpp"

@@ -9,11 +9,12 @@
 #include <vector>
 
 #include "connect/sdk/plugin.hpp"
-#include "connectors/file/sink/compressor.hpp"
 #include "connectors/file/sink/path_template.hpp"
 #include "connectors/file/sink/rows.hpp"
 
 namespace weir::connectors::file::sink {
+
+enum class compression : std::uint8_t { none, gzip, zstd };
 
 inline constexpr std::array<sdk::option, 15> option_table = {{
     {.name = "path",

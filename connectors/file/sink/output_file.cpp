@@ -7,6 +7,12 @@ std::unexpected<failure> no_memory() {
     return std::unexpected(failure{"out of memory during compression"});
 }
 
+// These levels cost little time.
+std::unique_ptr<base::compressor> make_compressor(compression kind) {
+    return kind == compression::gzip ? base::make_gzip_compressor(6)
+                                     : base::make_zstd_compressor(3);
+}
+
 }  // namespace
 
 // After such a failure the file's content is unknown, even if the same call then succeeds.

@@ -8,8 +8,9 @@
 #include <memory>
 #include <string>
 
-#include "connectors/file/sink/compressor.hpp"
+#include "base/compress/compressor.hpp"
 #include "connectors/file/sink/disk.hpp"
+#include "connectors/file/sink/options.hpp"
 #include "connectors/file/sink/rows.hpp"
 
 namespace weir::connectors::file::sink {
@@ -54,7 +55,7 @@ class output_file {
     row_writer rows_;
     std::string buffer_;  // rows
     std::string packed_;  // compressed, and not on the disk yet
-    std::unique_ptr<compressor> compressor_;
+    std::unique_ptr<base::compressor> compressor_;
     std::uint64_t row_count_ = 0;
     std::uint64_t written_bytes_ = 0;
     bool packed_all_ = false;

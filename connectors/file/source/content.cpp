@@ -157,6 +157,22 @@ bool streams_agree(prober& part, prober& whole) {
 
 }  // namespace
 
+std::unique_ptr<base::inflater> make_inflater(encoding as) {
+    switch (as) {
+        case encoding::gzip:
+            return base::make_gzip_inflater();
+        case encoding::zstd:
+            return base::make_zstd_inflater();
+        case encoding::xz:
+            return base::make_xz_inflater();
+        case encoding::bzip2:
+            return base::make_bzip2_inflater();
+        case encoding::plain:
+            break;
+    }
+    return nullptr;
+}
+
 void inflated_file::restart() {
     decoder_ = make_inflater(as_);
     input_.clear();

@@ -10,12 +10,16 @@
 #include <tuple>
 #include <utility>
 
+#include "base/compress/inflater.hpp"
 #include "connectors/file/source/disk.hpp"
 #include "connectors/file/source/format.hpp"
-#include "connectors/file/source/inflate.hpp"
 #include "connectors/file/source/match.hpp"
+#include "connectors/file/source/position.hpp"
 
 namespace weir::connectors::file {
+
+// Null for plain, or when there is no memory.
+std::unique_ptr<base::inflater> make_inflater(encoding as);
 
 // The decoded bytes of one compressed file. Reading goes forward; going back begins anew, but for
 // what was given back.
@@ -40,7 +44,7 @@ class inflated_file {
     std::int64_t decode(const descriptor& from, char* into, std::size_t size);
 
     encoding as_;
-    std::unique_ptr<inflater> decoder_;
+    std::unique_ptr<base::inflater> decoder_;
     std::string input_;
     std::size_t input_at_ = 0;
     std::uint64_t raw_offset_ = 0;

@@ -1,6 +1,6 @@
 // Goal: compressed files are decoded member by member, in whatever pieces; damage is an outcome.
 // Method: what the libraries make, fed in random pieces.
-#include "connectors/file/source/inflate.hpp"
+#include "connectors/file/source/content.hpp"
 
 #include <gtest/gtest.h>
 

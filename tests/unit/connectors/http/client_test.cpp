@@ -6,8 +6,8 @@
 #include <chrono>
 #include <optional>
 
+#include "base/compress/whole_gzip.hpp"
 #include "connectors/http/client_names.hpp"
-#include "connectors/http/gzip.hpp"
 #include "tests/support/tier.hpp"
 #include "tests/unit/connectors/http/stub_server.hpp"
 
@@ -136,7 +136,7 @@ TEST(client, limits_a_response_after_decompression) {
     stub_server server([](const stub_request& of) {
         stub_reply reply = {.body = "plain", .headers = {{"Content-Encoding", "gzip"}}};
         const auto size = std::stoul(of.target.substr(1));
-        EXPECT_TRUE(size == 0 || gzip(std::string(size, 'x'), reply.body));
+        EXPECT_TRUE(size == 0 || base::gzip(std::string(size, 'x'), 1, reply.body));
         return reply;
     });
     const auto over = *client::make({.body_bytes_max = 1000});

@@ -6,7 +6,7 @@
 
 #include <set>
 
-#include "connectors/http/gzip.hpp"
+#include "base/compress/whole_gzip.hpp"
 #include "connectors/http/http_sink.hpp"
 #include "tests/unit/connectors/http/component.hpp"
 #include "tests/unit/connectors/http/parsed_json.hpp"

@@ -9,7 +9,7 @@
 #include <set>
 #include <thread>
 
-#include "connectors/http/gzip.hpp"
+#include "base/compress/whole_gzip.hpp"
 #include "connectors/http/http_sink.hpp"
 #include "tests/support/tier.hpp"
 #include "tests/unit/connectors/http/component.hpp"
@@ -302,7 +302,7 @@ TEST(http_sink, compresses_bodies_when_told_to) {
     const auto got = server.requests().at(0);
     std::string plain;
     EXPECT_EQ(got.headers.at("content-encoding"), "gzip");
-    ASSERT_TRUE(gunzip(got.body, 1 << 20, plain));
+    ASSERT_TRUE(base::gunzip(got.body, 1 << 20, plain));
     EXPECT_EQ(parsed_json(plain).items().size(), 3U);
 }
 

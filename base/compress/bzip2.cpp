@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <limits>
 
-#include "connectors/file/source/inflate.hpp"
+#include "base/compress/inflater.hpp"
 
-namespace weir::connectors::file {
+namespace weir::base {
 namespace {
 
 class bzip2_inflater : public padded_inflater {
@@ -57,4 +57,4 @@ std::unique_ptr<inflater> make_bzip2_inflater() {
     return out;
 }
 
-}  // namespace weir::connectors::file
+}  // namespace weir::base

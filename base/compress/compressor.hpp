@@ -1,14 +1,11 @@
-// compressor: gzip or zstd as a stream. Pure but for the libraries' memory; the gateway of both.
+// compressor: gzip or zstd as a stream. Pure.
 #pragma once
 
-#include <cstdint>
 #include <memory>
 #include <string>
 #include <string_view>
 
-namespace weir::connectors::file::sink {
-
-enum class compression : std::uint8_t { none, gzip, zstd };
+namespace weir::base {
 
 class compressor {
   public:
@@ -19,7 +16,8 @@ class compressor {
     [[nodiscard]] virtual bool finish(std::string& out) = 0;
 };
 
-// Null when there is no memory; not for `none`.
-std::unique_ptr<compressor> make_compressor(compression kind);
+// Null when there is no memory. The levels are those of the libraries.
+std::unique_ptr<compressor> make_gzip_compressor(int level);
+std::unique_ptr<compressor> make_zstd_compressor(int level);
 
-}  // namespace weir::connectors::file::sink
+}  // namespace weir::base

@@ -1,4 +1,4 @@
-// inflate: decoders of compressed files, fed piece by piece. Pure; the gateways of zlib, libzstd,
+// inflater: decoders of compressed data, fed piece by piece. Pure; the gateways of zlib, libzstd,
 // liblzma and libbz2 are gzip.cpp, zstd.cpp, xz.cpp and bzip2.cpp. What comes in may be damaged:
 // that is an outcome. Memory: zlib 48 KiB; zstd at most a window of 128 MiB, xz at most 256 MiB
 // (what needs more is refused); bzip2 4 MiB.
@@ -9,9 +9,7 @@
 #include <memory>
 #include <string_view>
 
-#include "connectors/file/source/position.hpp"
-
-namespace weir::connectors::file {
+namespace weir::base {
 
 struct inflated_step {
     std::size_t taken = 0;  // bytes of the input
@@ -55,11 +53,10 @@ class padded_inflater : public inflater {
     bool between_ = true;
 };
 
-// Null for plain, or when there is no memory.
-std::unique_ptr<inflater> make_inflater(encoding as);
+// Null when there is no memory.
 std::unique_ptr<inflater> make_gzip_inflater();
 std::unique_ptr<inflater> make_zstd_inflater();
 std::unique_ptr<inflater> make_xz_inflater();
 std::unique_ptr<inflater> make_bzip2_inflater();
 
-}  // namespace weir::connectors::file
+}  // namespace weir::base

@@ -1,9 +1,9 @@
 // xz: the gateway of liblzma. Streams follow each other, with zeros between them as padding.
 #include <lzma.h>
 
-#include "connectors/file/source/inflate.hpp"
+#include "base/compress/inflater.hpp"
 
-namespace weir::connectors::file {
+namespace weir::base {
 namespace {
 
 // `xz -9` needs 65 MiB; a dictionary for which this is not enough is refused.
@@ -43,4 +43,4 @@ std::unique_ptr<inflater> make_xz_inflater() {
     return out;
 }
 
-}  // namespace weir::connectors::file
+}  // namespace weir::base
