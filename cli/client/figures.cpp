@@ -26,6 +26,16 @@ sums sums_of(const reading& from, std::string_view name, std::string_view label)
     return out;
 }
 
+// By connector. The name of the metric is weir_TYPE and the suffix.
+sums capture_sums(const reading& from, std::string_view suffix) {
+    sums out;
+    for (const auto& each : from.samples) {
+        if (each.name.ends_with(suffix) && std::isfinite(each.value))
+            out[std::string(each.label("connector"))] += each.value;
+    }
+    return out;
+}
+
 std::optional<double> find(const sums& in, std::string_view key) {
     const auto found = in.find(key);
     if (found == in.end()) return std::nullopt;
@@ -188,10 +198,10 @@ connector_figures total_of(const std::vector<connector_figures>& all) {
 std::vector<capture_figures> captures_of(const reading& now) {
     const auto of = [&](std::string_view name) { return sums_of(now, name, "connector"); };
     const auto behind = of("debezium_metrics_MilliSecondsBehindSource");
-    const auto lag = of("weir_postgres_slot_lag_bytes");
-    const auto safe = of("weir_postgres_slot_safe_wal_bytes");
+    const auto lag = capture_sums(now, "_slot_lag_bytes");
+    const auto safe = capture_sums(now, "_slot_safe_wal_bytes");
     const auto rows = of("debezium_metrics_RowsScanned");
-    const auto estimated = of("weir_postgres_snapshot_rows_estimated");
+    const auto estimated = capture_sums(now, "_snapshot_rows_estimated");
     const auto running = of("debezium_metrics_SnapshotRunning");
     std::vector<capture_figures> out;
     for (const auto& [name, value] : behind) {

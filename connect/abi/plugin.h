@@ -577,6 +577,36 @@ typedef struct weir_sink {
 
 /* ---- the plugin ------------------------------------------------------------------------------ */
 
+typedef enum weir_trait {
+    /* A source whose records are the change events of a database's tables, one topic for each. The
+     * host reads these of its options, with the Postgres source's meaning: format, tables,
+     * table.include.list, topic.prefix, topic.delimiter and skipped.operations. */
+    WEIR_CAPTURES_DATABASE = 1,
+    /* A sink that keeps rows in tables, and its offsets with them. The host reads these of its
+     * options, with the Postgres sink's meaning: dsn, table, insert.mode, delete.enabled,
+     * primary.key.mode and primary.key.fields. Its verify() follows `smt` and views, and serves
+     * `weir cutover`. */
+    WEIR_KEEPS_TABLES = 2,
+    /* Its options that name files have a flag for that. Otherwise the host takes any value that
+     * looks like a path for a file, if REST has created the connector. */
+    WEIR_DECLARES_FILES = 4
+} weir_trait;
+
+/* Something on a server that only one component may use, such as a replication slot. The server is
+ * the one that the options dsn, or database.hostname and database.port, name. */
+typedef struct weir_resource {
+    uint32_t size;
+    uint32_t default_port;
+    weir_text kind;   /* "replication slot"; messages also use its last word alone */
+    weir_text option; /* the option that names it: "slot.name" */
+    /* The default name is this prefix and the component's name, in lower case and with "_" for
+     * other characters than letters and digits. It has at most 63 bytes. */
+    weir_text prefix;
+    weir_text server; /* the product, for messages: "Postgres" */
+    weir_text log;    /* what the server retains for it: "WAL"; empty: nothing */
+    weir_text drop;   /* how to release that: "pg_drop_replication_slot()" */
+} weir_resource;
+
 typedef struct weir_connector {
     uint32_t size;
     uint32_t option_count;
@@ -586,6 +616,12 @@ typedef struct weir_connector {
     const weir_option* const* options;
     const weir_source* source; /* set either source or sink */
     const weir_sink* sink;
+    uint32_t traits; /* weir_trait. A table that ends before it has those of its type in 0.3. */
+    uint32_t reserved;
+    /* The option whose template names a source's topics, in place of the host's `topic`. Its
+     * {prefix} is topic.prefix, or else the component's name. May be empty. */
+    weir_text topic_option;
+    const weir_resource* resource; /* optional */
 } weir_connector;
 
 typedef struct weir_plugin {

@@ -25,11 +25,12 @@ constexpr char uses_slot = 's';
 constexpr char owns_state = 'n';
 }  // namespace index_role
 
-// "host:port" of a Postgres source, as far as its text shows. The server itself refuses a second
-// reader of a slot that this misses.
-std::string captured_server(const plugin::component_settings& settings) {
+// "host:port" of the server that has a resource, as far as the text shows. The server itself
+// refuses a second reader of a slot that this misses.
+std::string captured_server(const pipeline::component& of) {
+    const auto& settings = of.settings;
     auto host = settings.text("database.hostname");
-    std::string port = "5432";
+    auto port = fmt::to_string(of.traits.resource.default_port);
     if (const auto* number = settings.find("database.port")) port = fmt::to_string(number->integer);
     const auto dsn = settings.text("dsn");
     if (const auto scheme = dsn.find("://"); scheme != dsn.npos) {
@@ -46,10 +47,10 @@ std::string captured_server(const plugin::component_settings& settings) {
     return fmt::format("{}:{}", host.empty() ? dsn : host, port);
 }
 
-// "SLOT@SERVER" of a Postgres source; empty for other components.
+// "NAME@SERVER" of the resource that a component holds; empty if it holds none.
 std::string slot_identity(const pipeline::component& of) {
     const auto slot = slot_name(of);
-    return slot.empty() ? slot : slot + "@" + captured_server(of.settings);
+    return slot.empty() ? slot : slot + "@" + captured_server(of);
 }
 
 std::vector<std::string> output_topics(const pipeline::component& of) {
@@ -154,7 +155,8 @@ bool lacks_types_header(const pipeline::component& of) {
 
 void check_column_types(const pipeline::component& transform, const pipeline::component& source,
                         pipeline::reading& into) {
-    if (transform.routes.empty() || slot_name(source).empty() || source.writes_types()) return;
+    if (transform.routes.empty() || !source.traits.captures_database || source.writes_types())
+        return;
     const auto topics = source.smt.empty() ? pipeline::pattern_of_source(source) : "*";
     const auto is_written = [&](const auto& each) { return pipeline::patterns_meet(topics, each); };
     if (std::ranges::none_of(transform.from, is_written)) return;
@@ -170,10 +172,12 @@ void check_column_types(const pipeline::component& transform, const pipeline::co
 }  // namespace
 
 std::string slot_name(const pipeline::component& of) {
-    if (of.kind != pipeline::component_kind::source || of.type != "postgres") return {};
-    std::string slot(of.settings.text("slot.name"));
+    const auto& held = of.traits.resource;
+    if (held.kind.empty()) return {};
+    std::string slot(of.settings.text(held.option));
     if (slot.empty()) {
-        for (const char each : ("weir_" + plugin::plain_name(of.state_name())).substr(0, 63))
+        const auto name = std::string(held.prefix) + plugin::plain_name(of.state_name());
+        for (const char each : name.substr(0, 63))
             slot += base::is_alphanumeric(each) ? base::lower(each) : '_';
     }
     return slot;
@@ -372,7 +376,7 @@ std::vector<std::string> component_graph::shared_resources() const {
     };
     for (const auto& [name, each] : by_name_) {
         claim(*each, "consumer group", each->group);
-        claim(*each, "replication slot", slot_identity(*each));
+        claim(*each, each->traits.resource.kind, slot_identity(*each));
         for (const auto& file : each->output_files) {
             if (appends_to(*each, file)) claim(*each, "file", file);
         }
@@ -385,11 +389,13 @@ void component_graph::check_pair(const pipeline::component& candidate,
                                  const pipeline::component& other, pipeline::reading& into) const {
     const auto slot = slot_identity(candidate);
     if (!slot.empty() && slot == slot_identity(other)) {
+        const auto& held = candidate.traits.resource;
         into.errors.push_back(
-            {.key = "slot.name",
-             .reason = fmt::format("source.{} also uses the replication slot {} of this server, so "
-                                   "each would get only part of the changes; set another slot.name",
-                                   other.name, slot.substr(0, slot.find('@')))});
+            {.key = std::string(held.option),
+             .reason = fmt::format("{}.{} also uses the {} {} of this server, so each would get "
+                                   "only part of the changes; set another {}",
+                                   table_of(other.kind), other.name, held.kind,
+                                   slot.substr(0, slot.find('@')), held.option)});
     }
     const std::lock_guard lock(mutex_);
     const auto before = by_name_.find(candidate.name);

@@ -15,7 +15,7 @@
 
 namespace weir::connect::configs {
 
-// The replication slot of a Postgres source; empty for other components.
+// The name of the resource that a component holds, such as a replication slot; empty if none.
 std::string slot_name(const pipeline::component& of);
 
 class component_graph {

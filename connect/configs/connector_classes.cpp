@@ -112,7 +112,10 @@ class_target::class_target(const plugin_info& plugin, const pipeline::reading_op
         const bool is_source = plugin.type == "source";
         kind_ = is_source ? pipeline::component_kind::source : pipeline::component_kind::sink;
         const auto* connector = options.connectors.find(is_source ? source : sink, plugin.own_type);
-        if (connector != nullptr) options_ = plugin::rows_of(*connector->table);
+        if (connector != nullptr) {
+            options_ = plugin::rows_of(*connector->table);
+            traits_ = connector->traits;
+        }
     }
     for (const auto& each : pipeline::shared_options()) {
         const bool applies = pipeline::find_shared(kind_, each.row.name) == &each;

@@ -39,6 +39,7 @@ class class_target {
     class_target(const plugin_info& plugin, const pipeline::reading_options& options);
 
     pipeline::component_kind kind() const { return kind_; }
+    const plugin::connector_traits& traits() const { return traits_; }
     // Null for Weir's own classes.
     const connector_class* foreign() const { return foreign_; }
     const std::vector<const key_rule*>& rules() const { return rules_; }
@@ -52,6 +53,7 @@ class class_target {
 
   private:
     pipeline::component_kind kind_ = pipeline::component_kind::transform;
+    plugin::connector_traits traits_;
     const connector_class* foreign_ = nullptr;
     std::vector<const key_rule*> rules_;
     std::vector<plugin::option_row> options_;

@@ -23,12 +23,6 @@ bool looks_like_path(std::string_view text) {
            text.starts_with("unix:");
 }
 
-// Their other options, such as a body's prefix, are known to name no file.
-bool is_bundled(std::string_view type) {
-    return type == "file" || type == "http" || type == "postgres" || type == "prometheus" ||
-           type == "generator";
-}
-
 std::string with_home(std::string path, const std::string& home) {
     if (path.starts_with("~/") && !home.empty()) path.replace(0, 1, home);
     return path;
@@ -81,11 +75,11 @@ void check_file_options(const pipeline::component& component, const sdk::confine
             const bool is_authority = (row->content & WEIR_OPTION_TRUST_FILE) != 0;
             const bool is_file = row->reads_files || row->writes_files || is_authority ||
                                  (row->content & WEIR_OPTION_KEY_FILE) != 0 || names_file(name) ||
-                                 (!is_bundled(component.type) && looks_like_path(text));
+                                 (!component.traits.declares_files && looks_like_path(text));
             if (!is_file || text.empty()) return;
             if (name == "database.sslrootcert" && text == "system") return;
             // The file source checks its patterns again after expanding them.
-            if (row->reads_files && is_bundled(component.type)) std::erase(text, '\\');
+            if (row->reads_files && component.traits.declares_files) std::erase(text, '\\');
             const auto path = with_home(path_in(text), options.home);
             auto why = is_authority ? limits.authority_refusal(path) : limits.path_refusal(path);
             if (!why.empty()) errors.push_back({.key = setting.name, .reason = std::move(why)});
@@ -95,7 +89,7 @@ void check_file_options(const pipeline::component& component, const sdk::confine
         for (std::size_t index = 0; index < items.size(); ++index) {
             if (setting.type != WEIR_OPTION_MAP) {
                 check(setting.name, items[index]);
-            } else if (index % 2 == 1 && !is_bundled(component.type)) {
+            } else if (index % 2 == 1 && !component.traits.declares_files) {
                 check(items[index - 1], items[index]);
             }
         }

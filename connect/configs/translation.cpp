@@ -270,6 +270,7 @@ translation translate(const flat_config& given, const translation_context& conte
     const class_target target(*plugin, context.options);
     out.kind = target.kind();
     out.class_name = plugin->class_name;
+    out.traits = target.traits();
     table_draft draft(given, target, context, out);
     if (out.kind != component_kind::transform) draft.set({class_key, "type"}, plugin->own_type);
     translate_keys(draft);

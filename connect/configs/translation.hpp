@@ -27,6 +27,7 @@ struct translation {
     pipeline::component_kind kind = pipeline::component_kind::source;
     // The full name of the class; empty if connector.class is missing or unknown.
     std::string class_name;
+    plugin::connector_traits traits;
     // Keys are whole dotted names. The place of each entry and value is the key that the user
     // wrote, or "connector.class" for a default of the class.
     config::document_value table;

@@ -78,11 +78,13 @@ configs::loaded_connector load_in_time(const component_table& table, const std::
 void warn_of_kept_slot(const local_component& before, const pipeline::component& now,
                        std::vector<std::string>& warnings) {
     const auto slot = configs::slot_name(*before.component);
-    if (slot.empty() || !before.failure.empty() || slot == configs::slot_name(now)) return;
-    warnings.push_back(fmt::format(
-        "slot.name: the unread changes are in the slot {}, and Postgres retains its log for it; "
-        "return to that slot, or drop it with pg_drop_replication_slot()",
-        config::without_secrets(slot, before.hidden)));
+    const auto& held = before.component->traits.resource;
+    if (held.log.empty() || !before.failure.empty() || slot == configs::slot_name(now)) return;
+    warnings.push_back(
+        fmt::format("{0}: the unread changes are in the {1} {2}, and {3} retains its log for it; "
+                    "return to that {1}, or drop it with {4}",
+                    held.option, held.short_kind(), config::without_secrets(slot, before.hidden),
+                    held.server, held.drop));
 }
 
 void warn_of_ignored_drop(const pipeline::component& now, std::vector<std::string>& warnings) {
@@ -92,13 +94,12 @@ void warn_of_ignored_drop(const pipeline::component& now, std::vector<std::strin
 }
 
 // Of a component that only the files of stopped workers have.
-std::string offered_slot(const core::definition& offered) {
+std::string offered_slot(const core::definition& offered, const plugin::held_resource& held) {
     pipeline::component component;
-    component.kind = kind_of(offered.kind);
     component.name = offered.name;
-    component.type = offered.type;
+    component.traits.resource = held;
     const auto by_default = configs::slot_name(component);
-    const std::string named(kafka::value_of(offered.config, "slot.name"));
+    const std::string named(kafka::value_of(offered.config, held.option));
     return by_default.empty() || named.empty() ? by_default : named;
 }
 
@@ -251,13 +252,16 @@ result<std::string> requests::remove(const std::string& name) {
     if (local) release_state(*local);
     std::string slot;
     if (local) slot = config::without_secrets(configs::slot_name(*local->component), local->hidden);
-    if (defined && !defined->file.empty()) slot = offered_slot(*defined);
-    if (slot.empty()) return {};
+    auto held = local ? local->component->traits.resource : plugin::held_resource();
+    if (defined && !defined->file.empty()) {
+        held = traits_of(*self_.components.loader(), *defined).resource;
+        slot = offered_slot(*defined, held);
+    }
+    if (held.log.empty()) return {};
     auto warning = fmt::format(
-        "source.{}: the replication slot {} is kept, and Postgres retains its log for it; unless "
-        "you "
-        "create the connector again, drop the slot with pg_drop_replication_slot()",
-        name, slot);
+        "source.{}: the {} {} is kept, and {} retains its log for it; unless you create the "
+        "connector again, drop the {} with {}",
+        name, held.kind, slot, held.server, held.short_kind(), held.drop);
     base::log_warn("{}", warning);
     return warning;
 }

@@ -85,6 +85,13 @@ const plugin::known_connector* find_connector(const configs::connector_loader& l
     return nullptr;
 }
 
+plugin::connector_traits traits_of(const configs::connector_loader& loader,
+                                   const core::definition& defined) {
+    const auto* connector = find_connector(loader, defined.kind, defined.type);
+    if (connector != nullptr) return connector->traits;
+    return plugin::assumed_traits(defined.type, kind_of(defined.kind) == component_kind::source);
+}
+
 core::definition definition_of(const pipeline::component& component) {
     core::definition out;
     out.name = component.name;

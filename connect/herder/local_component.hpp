@@ -36,6 +36,9 @@ pipeline::component_kind kind_of(std::string_view table);
 // Null for a transform, or if the plugin is not installed. `kind` is "source" or "sink".
 const plugin::known_connector* find_connector(const configs::connector_loader& loader,
                                               std::string_view kind, const std::string& type);
+// This worker may lack the plugin.
+plugin::connector_traits traits_of(const configs::connector_loader& loader,
+                                   const core::definition& defined);
 
 // Without the configuration, the file and the revision.
 core::definition definition_of(const pipeline::component& component);

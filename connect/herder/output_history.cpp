@@ -47,8 +47,8 @@ void output_history::note_outputs(const pipeline::component& writer, const write
                 own.topics[topic] = former_name.empty() ? name : former_name;
         }
     }
-    // A Postgres source reports its own former topics itself.
-    if (writer.type == "postgres")
+    // A capture reports its own former topics itself.
+    if (writer.traits.captures_database)
         std::erase_if(own.topics, [](const auto& each) { return each.second.empty(); });
     for (const auto& topic : pipeline::output_patterns(writer)) {
         if (!topic.starts_with('*')) own.topics[topic] = "";

@@ -16,12 +16,14 @@ std::string key_of(const worker::component_id& id) {
     return stores::component_key(id.kind, id.name);
 }
 
-std::shared_ptr<const pipeline::component> component_of(const worker::seen_id& seen) {
+std::shared_ptr<const pipeline::component> component_of(const worker::seen_id& seen,
+                                                        const plugin::known_connector* connector) {
     auto out = std::make_shared<pipeline::component>();
     out->kind = seen.id.kind;
     out->name = seen.id.name;
     out->was = seen.was;
     out->type = seen.type;
+    if (connector != nullptr) out->traits = connector->traits;
     out->settings = seen.settings;
     return out;
 }
@@ -128,7 +130,7 @@ void removals::add_absent(const worker::seen_id& seen, const stores::absent_comp
     base::log_info("{} was removed from the pipeline file", key);
     pending_.push_back({.removal = {.id = seen.id, .connector = known ? known->table : nullptr},
                         .type = seen.type,
-                        .last = component_of(seen)});
+                        .last = component_of(seen, known)});
     if (!core_.is_alone()) postpone(pending_.back());
 }
 

@@ -117,6 +117,7 @@ class component_reader {
         const auto* found = all.find(kind_of(made_.kind), made_.type);
         if (found != nullptr) {
             connector_ = found->table;
+            made_.traits = found->traits;
             rows_ = plugin::rows_of(*connector_);
             return;
         }

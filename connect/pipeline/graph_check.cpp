@@ -75,13 +75,13 @@ void check_dead_letters(reading& of) {
     }
 }
 
-// A plugin does not know its converters, so this rule of the Postgres source is checked here.
+// A plugin does not know its converters, so this rule of a capture is checked here.
 void check_exact_sources(reading& of) {
     for (const auto& each : of.result.components) {
         const bool is_exact = std::ranges::any_of(each.settings.all(), [](const auto& setting) {
             return setting.name == "format" && setting.text == "exact";
         });
-        if (each.type != "postgres" || !is_exact) continue;
+        if (!each.traits.captures_database || !is_exact) continue;
         const auto require = [&](bool holds, const char* option, const char* value) {
             if (holds) return;
             of.errors.push_back(

@@ -49,7 +49,7 @@ json write_entry(const auto& entry) {
 }
 
 bool is_untyped_capture(const component& of) {
-    return of.kind == component_kind::source && of.type == "postgres" && !of.writes_types() &&
+    return of.traits.captures_database && !of.writes_types() &&
            of.value_converter.name != "json_schema";
 }
 

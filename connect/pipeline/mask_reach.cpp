@@ -161,8 +161,8 @@ bool is_renamed(const component& of, const hidden_field& field) {
 
 // Whether the steps before the mask nest the field, or flatten the event that contains it.
 bool is_moved(const component& of, const hidden_field& field) {
-    bool is_event = of.kind == component_kind::source && of.type == "postgres" &&
-                    of.settings.text("format") != "flat" && !field.is_of_key;
+    bool is_event =
+        of.traits.captures_database && of.settings.text("format") != "flat" && !field.is_of_key;
     bool out = false;
     for (const auto& step : std::span(of.smt).first(field.step_count)) {
         if (step.type.ends_with("$Key") != field.is_of_key) continue;

@@ -18,6 +18,7 @@
 #include "connect/kafka/client.hpp"
 #include "connect/pipeline/test_case.hpp"
 #include "connect/plugin/component_settings.hpp"
+#include "connect/plugin/connector_traits.hpp"
 
 namespace weir::connect::pipeline {
 
@@ -88,6 +89,7 @@ struct component {
     std::string name;
     std::string was;  // the former name, under which its state is stored; empty if not renamed
     std::string type;
+    plugin::connector_traits traits = {};
     std::string place;  // "pipeline.toml:12:1"
     std::string file;   // that it is written in, as a path from the root
     converter_config key_converter;

@@ -58,11 +58,12 @@ std::string renamed_to(std::string_view pattern, std::string_view former) {
     return base::join(parts, ".");
 }
 
-// The name that a Postgres source now gives to the table of `former`; empty if it gives none.
+// The name that a capture now gives to the table of `former`; empty if it gives none.
 std::string name_in(const component& capture, const std::string& former) {
     const auto pattern = pattern_of_source(capture);
     const auto delimiter = std::string(capture.settings.text("topic.delimiter"));
-    const bool is_usual = capture.settings.text("topic") == "{prefix}.{schema}.{table}";
+    const bool is_usual =
+        capture.settings.text(capture.traits.topic_option) == "{prefix}.{schema}.{table}";
     if (is_usual && !delimiter.empty() && delimiter != ".") {
         const auto prefix = pattern.substr(0, pattern.find(".*"));
         if (former.starts_with(prefix + delimiter)) return former;
@@ -76,7 +77,7 @@ std::string name_in(const component& capture, const std::string& former) {
 std::vector<std::string> successors_of(const component& writer, const former_topic& topic,
                                        std::span<const former_topic> former) {
     std::vector<std::string> out;
-    if (writer.type == "postgres") {
+    if (writer.traits.captures_database) {
         const auto name = name_in(writer, topic.name);
         const auto routed = name.empty() ? std::nullopt : routed_name(writer.smt, name);
         if (routed && *routed != topic.topic) out.push_back(*routed);
@@ -259,7 +260,8 @@ std::vector<former_topic> named_outputs(const component& writer) {
         const auto routed = routed_name(writer.smt, name);
         if (is_topic_name(name) && routed) out.push_back({name, *routed});
     };
-    if (writer.kind == component_kind::source && writer.type != "postgres") add(writer.topic);
+    if (writer.kind == component_kind::source && !writer.traits.captures_database)
+        add(writer.topic);
     for (const auto& each : writer.routes)
         add(each.to);
     return out;

@@ -93,7 +93,7 @@ bool may_write(const component& writer, const std::string& topic, bool counts_an
 }
 
 bool keeps_rows(const component& reader) {
-    return reader.is_stateful || (reader.kind == component_kind::sink && reader.type == "postgres");
+    return reader.is_stateful || reader.traits.keeps_tables;
 }
 
 // True if no component names this topic as its output, so `AS _topic` may write it.
@@ -310,7 +310,7 @@ topic_users users_of(const component_list& all, const component& source, const s
         }
     }
     if (const auto* writer = only_writer(all, topic))
-        out.has_captured_events = writer->type == "postgres" && !unwraps_rows(*writer);
+        out.has_captured_events = writer->traits.captures_database && !unwraps_rows(*writer);
     out.has_unwrapped_rows = has_unwrapped_rows(all, topic);
     return out;
 }

@@ -12,7 +12,7 @@ namespace weir::connect::pipeline {
 namespace {
 
 bool is_capture(const component& of) {
-    return of.kind == component_kind::source && of.type == "postgres";
+    return of.traits.captures_database;
 }
 
 // A component that names the topic counts before sources whose templates only match it.
@@ -190,9 +190,9 @@ bool lists_table(const component& source, const std::string& table) {
 }  // namespace
 
 std::string pattern_of_source(const component& of) {
-    if (!is_capture(of)) return pattern_of_template(of.topic);
+    if (of.traits.topic_option.empty()) return pattern_of_template(of.topic);
     constexpr std::string_view placeholder = "{prefix}";
-    std::string topic(of.settings.text("topic"));
+    std::string topic(of.settings.text(of.traits.topic_option));
     const auto prefix = of.settings.text("topic.prefix");
     if (const auto at = topic.find(placeholder); at != topic.npos)
         topic.replace(at, placeholder.size(),

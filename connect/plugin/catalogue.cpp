@@ -84,7 +84,8 @@ bool catalogue::add(const weir_connector* table, std::string file) {
                            .version = std::string(sdk::view(table->version)),
                            .text = std::string(sdk::view(table->text)),
                            .file = std::move(file),
-                           .table = table});
+                           .table = table,
+                           .traits = traits_of(*table)});
     std::ranges::sort(connectors_, {},
                       [](const auto& each) { return std::tie(each.kind, each.type); });
     return true;

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "connect/plugin/connector_traits.hpp"
 #include "connect/plugin/library.hpp"
 
 namespace weir::connect::plugin {
@@ -22,6 +23,7 @@ struct known_connector {
     std::string text;
     std::string file;  // empty: added by hand
     const weir_connector* table = nullptr;
+    connector_traits traits = {};
 };
 
 struct broken_plugin {

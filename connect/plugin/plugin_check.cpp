@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "base/text/ascii.hpp"
+#include "connect/plugin/connector_traits.hpp"
 #include "connect/plugin/option_row.hpp"
 #include "connect/sdk/outcome.hpp"
 
@@ -76,11 +77,32 @@ std::optional<std::string> check_functions(const weir_connector& given) {
     return std::nullopt;
 }
 
+std::optional<std::string> check_traits(const weir_connector& given,
+                                        const std::set<std::string_view>& options) {
+    if (!has_traits(given)) return std::nullopt;
+    const auto is_option = [&](weir_text name) {
+        return is_name(name) && options.contains(view(name));
+    };
+    if (given.topic_option.size > 0 && !is_option(given.topic_option))
+        return "has a topic_option that is none of its options";
+    const auto* held = given.resource;
+    if (held == nullptr) return std::nullopt;
+    if (held->size < offsetof(weir_resource, drop) + sizeof(weir_text))
+        return "has a resource table that is too short";
+    for (const auto each : {held->kind, held->prefix, held->server, held->log, held->drop}) {
+        if (!is_text(each, name_size_max))
+            return "has a resource with a string that is null or too long";
+    }
+    if (held->kind.size == 0 || !is_option(held->option))
+        return "has a resource without a kind, or without an option that names it";
+    return std::nullopt;
+}
+
 }  // namespace
 
 std::optional<std::string> check_connector(const weir_connector* given) {
     if (given == nullptr) return "a connector is null";
-    if (given->size < sizeof(weir_connector)) {
+    if (given->size < offsetof(weir_connector, traits)) {
         return fmt::format("a connector's table has an invalid size: {}", given->size);
     }
     if (!is_name(given->type)) return "a connector has an invalid type name";
@@ -100,9 +122,9 @@ std::optional<std::string> check_connector(const weir_connector* given) {
             return fmt::format("connector {}: option {} {}", type, index + 1, *reason);
         }
     }
-    if (const auto reason = check_functions(*given)) {
-        return fmt::format("connector {} {}", type, *reason);
-    }
+    auto reason = check_functions(*given);
+    if (!reason) reason = check_traits(*given, names);
+    if (reason) return fmt::format("connector {} {}", type, *reason);
     return std::nullopt;
 }
 

@@ -34,11 +34,19 @@ struct option {
     uint32_t content = 0;
 };
 
+// What the host may assume of a connector; see weir_connector.
+struct traits {
+    uint32_t flags = 0;  // weir_trait
+    std::string_view topic_option = {};
+    const weir_resource* resource = nullptr;  // must be static
+};
+
 // The tables of one connector; lives as long as the shared object.
 class connector {
   public:
     connector(std::string_view type, std::string_view version, std::string_view about,
-              std::span<const option> options, const weir_source* source, const weir_sink* sink) {
+              std::span<const option> options, const weir_source* source, const weir_sink* sink,
+              const traits& declared = {}) {
         for (const auto& each : options) {
             options_.push_back({sizeof(weir_option), static_cast<uint32_t>(each.type),
                                 flags_of(each), 0, text(each.name), text(each.initial),
@@ -52,7 +60,11 @@ class connector {
                   text(about),
                   flat_.data(),
                   source,
-                  sink};
+                  sink,
+                  declared.flags,
+                  0,
+                  text(declared.topic_option),
+                  declared.resource};
     }
     connector(const connector&) = delete;
     connector& operator=(const connector&) = delete;
@@ -74,16 +86,18 @@ class connector {
 
 template <class Source>
 const weir_connector* source_of(std::string_view type, std::string_view version,
-                                std::string_view about, std::span<const option> options) {
+                                std::string_view about, std::span<const option> options,
+                                const traits& declared = {}) {
     static const connector made(type, version, about, options,
-                                &detail::source_functions<Source>::table, nullptr);
+                                &detail::source_functions<Source>::table, nullptr, declared);
     return made.table();
 }
 template <class Sink>
 const weir_connector* sink_of(std::string_view type, std::string_view version,
-                              std::string_view about, std::span<const option> options) {
+                              std::string_view about, std::span<const option> options,
+                              const traits& declared = {}) {
     static const connector made(type, version, about, options, nullptr,
-                                &detail::sink_functions<Sink>::table);
+                                &detail::sink_functions<Sink>::table, declared);
     return made.table();
 }
 

@@ -7,6 +7,8 @@ namespace file = weir::connectors::file;
 
 WEIR_PLUGIN("file",
             weir::sdk::source_of<file::file_source>("file", "1.0", "Follows files, line by line.",
-                                                    file::source_options()),
+                                                    file::source_options(),
+                                                    {.flags = WEIR_DECLARES_FILES}),
             weir::sdk::sink_of<file::sink::file_sink>("file", "1.0", "Writes records to files.",
-                                                      file::sink::option_table))
+                                                      file::sink::option_table,
+                                                      {.flags = WEIR_DECLARES_FILES}))

@@ -11,6 +11,6 @@ using weir::connectors::generator::generator_options;
 WEIR_PLUGIN("generator",
             weir::sdk::source_of<generator>("generator", "1.0",
                                             "Generates reproducible test records.",
-                                            generator_options),
+                                            generator_options, {.flags = WEIR_DECLARES_FILES}),
             weir::sdk::sink_of<blackhole>("blackhole", "1.0", "Counts records and drops them.",
                                           blackhole_options))

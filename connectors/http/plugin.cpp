@@ -18,7 +18,7 @@ class loki_sink : public http_sink {};
 
 WEIR_PLUGIN("http",
             weir::sdk::sink_of<http_sink>("http", "1.0", "Sends records to a server over HTTP.",
-                                          http_option_table()),
+                                          http_option_table(), {.flags = WEIR_DECLARES_FILES}),
             weir::sdk::sink_of<elasticsearch_sink>(
                 "elasticsearch", "1.0", "Indexes records in Elasticsearch or OpenSearch.",
                 elasticsearch_option_table()),

@@ -6,7 +6,7 @@
 using weir::connectors::prometheus::option_table;
 using weir::connectors::prometheus::prometheus_source;
 
-WEIR_PLUGIN("prometheus",
-            weir::sdk::source_of<prometheus_source>(
-                "prometheus", "1.0",
-                "Scrapes metrics in the Prometheus and OpenMetrics text formats.", option_table()))
+WEIR_PLUGIN("prometheus", weir::sdk::source_of<prometheus_source>(
+                              "prometheus", "1.0",
+                              "Scrapes metrics in the Prometheus and OpenMetrics text formats.",
+                              option_table(), {.flags = WEIR_DECLARES_FILES}))

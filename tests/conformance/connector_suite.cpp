@@ -104,7 +104,8 @@ const weir_connector* find_connector(const subject& of) {
 }
 
 void check_options(const weir_connector& connector) {
-    EXPECT_GE(connector.size, sizeof(weir_connector)) << "weir_connector.size is too small";
+    EXPECT_GE(connector.size, offsetof(weir_connector, traits))
+        << "weir_connector.size is too small";
     EXPECT_FALSE(sdk::view(connector.version).empty()) << "the connector must have a version";
     EXPECT_FALSE(sdk::view(connector.text).empty()) << "the connector must have a description";
     std::set<std::string_view> seen;

@@ -9,13 +9,13 @@ import {snapshots_tab} from "./component_snapshots.js";
 import {h} from "./dom.js";
 import {problem_list} from "./problems.js";
 import {href} from "./router.js";
-import {is_capture, poll_figures, status_badge} from "./status.js";
+import {poll_figures, status_badge} from "./status.js";
 import {heading, loaded, tabs} from "./widgets.js";
 
 // `open(subject)` runs once the figures are there, and returns `describe(component)`.
 const TABS = [
   {text: "Activity", open: activity_tab},
-  {id: "snapshots", text: "Snapshots", open: snapshots_tab, applies: is_capture},
+  {id: "snapshots", text: "Snapshots", open: snapshots_tab, applies: (component) => component.captures_database},
   {id: "offsets", text: "Offsets", open: offsets_tab},
   {id: "config", text: "Configuration", open: config_tab},
 ];

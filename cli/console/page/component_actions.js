@@ -8,7 +8,6 @@ import {time_of_day} from "./format.js";
 import {notify} from "./notices.js";
 import {Page} from "./page.js";
 import {refusal} from "./session.js";
-import {is_capture} from "./status.js";
 import {button} from "./widgets.js";
 
 const CHECK_INTERVAL_MS = 100;
@@ -53,7 +52,7 @@ async function stop(subject, component) {
   const body = [
     h("p", "Its tasks end and close their connections. When you resume it, it continues at its " +
       "offsets."),
-    is_capture(component) &&
+    component.captures_database &&
       h("p", "Until then, its replication slot retains WAL, which can fill the database's disk."),
   ];
   if (await confirm({title: `Stop ${subject.name}?`, body, action: "Stop", is_destructive: true})) {

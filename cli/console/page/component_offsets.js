@@ -6,7 +6,6 @@ import {h} from "./dom.js";
 import {is_object, parse, stringify} from "./json.js";
 import {notify} from "./notices.js";
 import {refusal} from "./session.js";
-import {is_capture} from "./status.js";
 import {data_table} from "./table.js";
 import {button, card, empty, loaded} from "./widgets.js";
 
@@ -29,7 +28,7 @@ function partition_text({partition}) {
 }
 
 function reset_effect(component) {
-  if (is_capture(component)) {
+  if (component.captures_database) {
     return "When you resume it, the source replaces its replication slot and takes a snapshot, " +
       "unless snapshot.mode forbids one. Rows that were deleted while it was stopped get no event.";
   }

@@ -32,10 +32,6 @@ export function status_badge(status) {
   return badge(status, status_tone(status));
 }
 
-export function is_capture({kind, type}) {
-  return kind === "source" && type === "postgres";
-}
-
 // The server asks for longer pauses when the pipeline is large. A view starts with the figures of
 // the view that has just closed, so that a change of tabs does not blank the page.
 export function poll_figures(page, target) {

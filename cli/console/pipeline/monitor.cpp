@@ -23,10 +23,13 @@ pipeline_monitor::~pipeline_monitor() {
 bool pipeline_monitor::read(const std::string& name, depth wanted, component_reading& into) const {
     // In a group, the herder's loop refreshes the figures.
     if (member_.core.is_alone()) member_.tasks->refresh(name);
+    const auto loader = member_.components.loader();
     auto core = member_.core.lock();
     auto view = core->status_of(name);
     if (!view) return false;
-    into.type = core->find(name)->type;
+    const auto defined = core->find(name);
+    into.type = defined->type;
+    into.traits = connect::herder::traits_of(*loader, *defined);
     if (wanted == depth::details) into.used_topics = core->topics_of(name);
     core.guard.unlock();
     into.view = std::move(*view);

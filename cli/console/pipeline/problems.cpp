@@ -1,5 +1,7 @@
 #include "cli/console/pipeline/problems.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <set>
 #include <utility>
@@ -97,9 +99,11 @@ std::string_view problem_list::add(const component_reading& component,
         out.set("backlog", name_json(parts.backlog));
         if (parts.since_ms > 0) out.set("since_ms", parts.since_ms);
         if (kind < problem_kind::paused || view.type != "source") continue;
-        out.set("advice", component.type == "postgres"
-                              ? "Resume it soon: Postgres retains WAL for its slot until then."
-                              : "Resume it to continue.");
+        const auto& held = component.traits.resource;
+        out.set("advice", held.log.empty()
+                              ? "Resume it to continue."
+                              : fmt::format("Resume it soon: {} retains {} for its {} until then.",
+                                            held.server, held.log, held.short_kind()));
     }
     return words_of(worst).name;
 }

@@ -18,6 +18,7 @@ inline constexpr double unknown_figure = std::numeric_limits<double>::quiet_NaN(
 struct component_reading {
     connect::herder::connector_view view;
     std::string type;
+    connect::plugin::connector_traits traits;
     // Null if only the files of other workers have the component.
     std::shared_ptr<const connect::pipeline::component> definition;
     std::vector<json> figures;  // one for each task of the view

@@ -59,7 +59,7 @@ sink_lineage lineage_of(const component& sink, const connect::pipeline::pipeline
     sink_lineage out = {
         .around = surroundings_of(sink, in), .views = {}, .settings = sink.settings};
     // The verify() of another plugin would ignore the two settings.
-    if (sink.type != "postgres") return out;
+    if (!sink.traits.keeps_tables) return out;
     std::vector<const component*> visited;
     add_views(sink, in, visited, out.views);
     std::vector<std::string> steps;

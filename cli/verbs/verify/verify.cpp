@@ -128,7 +128,7 @@ const connect::pipeline::component* find_sink(const std::string& name,
 bool needs_stored_connectors(const std::string& name, const connect::pipeline::pipeline& file) {
     const auto* sink = find_sink(name, file);
     if (sink == nullptr || has_config_topic(file)) return true;
-    return sink->type == "postgres" && lineage_of(*sink, file).around.sources.empty();
+    return sink->traits.keeps_tables && lineage_of(*sink, file).around.sources.empty();
 }
 
 // The host's side of weir_verifier.
@@ -299,7 +299,7 @@ int compare(const arguments& given, verify_options options) {
     if (!has_valid(read, keys) || found == nullptr) return exit_usage;
     const auto connector = connect::worker::sink_table(*found->table);
     // Another plugin's verify() would not do the further steps.
-    if (connector.verify == nullptr || (options.is_cutover && sink->type != "postgres"))
+    if (connector.verify == nullptr || (options.is_cutover && !sink->traits.keeps_tables))
         return cannot_verify(options,
                              fmt::format("a sink of type {} cannot be verified", sink->type));
     int code = exit_ok;

@@ -145,7 +145,7 @@ void plan_takeover(section& connector, const saved_connector& saved, const flat_
     if (connector.translated.kind == pipeline::component_kind::source)
         return plan_source(connector, saved, worker);
     // Other sinks always continue at the offsets of their group.
-    if (option_text(connector, "type") != "postgres") return;
+    if (!connector.translated.traits.keeps_tables) return;
     connector.set(start_key, "group");
     connector.set("use_search_path", "true");
     connector.set("keep_marked_rows", "true");

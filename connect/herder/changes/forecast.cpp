@@ -124,8 +124,8 @@ void forecast_reader(const component_edit& edit, component_plan& into) {
     }
     const auto unread = now.from_beginning ? size->unread : 0;
     const bool has_other_group = before != nullptr && before->group != now.group && !edit.is_reset;
-    // A Postgres sink keeps its offsets in the destination, whatever the group is.
-    const bool decides_itself = has_other_group && now.type == "postgres";
+    // A sink that keeps tables has its offsets in the destination, whatever the group is.
+    const bool decides_itself = has_other_group && now.traits.keeps_tables;
     if (has_other_group && !decides_itself && size->has_offsets) {
         into.add({effect_kind::load,
                   fmt::format("it continues at the offsets that the group {} already has, so it "
@@ -235,7 +235,7 @@ void forecast_source(const component_edit& edit, component_plan& into) {
 
 void find_former_output(const component_edit& edit, component_plan& into) {
     const auto& now = *edit.now->component;
-    if (now.kind != component_kind::source || now.type != "postgres") return;
+    if (!now.traits.captures_database) return;
     const offsets::access to(*edit.now);
     const auto ledgers = worker::read_all_table_topics(
         {.client = to.client(), .component = {}, .timeout = to.time_left()});
@@ -275,7 +275,7 @@ component_plan forecast(const component_edit& edit) {
     } else if (!has_plan_hook(*edit.now)) {
         forecast_source(edit, out);
     }
-    if (edit.is_reset && now.kind == component_kind::source && now.type != "postgres") {
+    if (edit.is_reset && now.kind == component_kind::source && !now.traits.captures_database) {
         out.add({effect_kind::leftover,
                  "the readers of its topic get the records again, also if you delete the topic, so "
                  "their outputs have them twice",

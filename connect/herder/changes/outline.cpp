@@ -115,7 +115,8 @@ void add_unchanged_data(const component& before, const component& now, component
                   "delete that output, and then " + reset_command(now)});
     }
     add_revealed_fields(before, now, into);
-    if (now.kind == component_kind::source && now.type != "postgres" && before.topic != now.topic) {
+    if (now.kind == component_kind::source && !now.traits.captures_database &&
+        before.topic != now.topic) {
         into.add({effect_kind::loss,
                   fmt::format("the readers of {} do not get the records that it has written to {}",
                               now.topic, before.topic),
@@ -138,12 +139,10 @@ void add_unchanged_data(const component& before, const component& now, component
     if (now.kind == component_kind::source && skips &&
         before.record_bytes_max != now.record_bytes_max) {
         into.add({effect_kind::loss, "records that it has skipped for their size stay missing",
-                  now.type == "postgres" ? "to write those rows, run `weir snapshot`" : ""});
+                  now.traits.captures_database ? "to write those rows, run `weir snapshot`" : ""});
     }
-    if (now.kind == component_kind::sink && now.type == "postgres")
-        add_sink_steps(before, now, into);
-    if (now.kind == component_kind::source && now.type == "postgres")
-        add_capture_steps(before, now, into);
+    if (now.traits.keeps_tables) add_sink_steps(before, now, into);
+    if (now.traits.captures_database) add_capture_steps(before, now, into);
     if (!before.from_beginning && now.from_beginning && !now.is_stateful) {
         into.add({effect_kind::leftover,
                   "`start` applies only to topics without offsets, so skipped records stay unread",

@@ -24,7 +24,7 @@ std::set<named_output> outputs_of(const pipeline::component* writer) {
     for (const auto& each : writer->routes) {
         if (!each.to.empty()) out.insert({"the topic " + each.to, {}});
     }
-    if (writer->kind != pipeline::component_kind::sink || writer->type != "postgres") return out;
+    if (!writer->traits.keeps_tables) return out;
     const std::string table(writer->settings.text("table"));
     if (!table.empty() && !table.contains('{'))
         out.insert({"the table " + table, std::string(writer->settings.text("dsn"))});

@@ -61,7 +61,7 @@ class sink_group {
     const task_setup& setup_;
     cut_input& input_;
     group_offsets_reader reader_;
-    bool follows_edits_ = setup_.component->type == "postgres";
+    bool follows_edits_ = setup_.component->traits.keeps_tables;
     bool only_updates_ = setup_.component->settings.text("insert.mode") == "update";
     bool is_captured_ = !setup_.component->captured_by.empty();
     bool needs_tombstones_;     // its steps drop delete events

@@ -86,7 +86,7 @@ std::expected<std::map<std::string, core::table_topics>, run_end> captured_topic
 write_result captured_topics::check_reader_masks() const {
     const auto& source = *setup_.component;
     const auto& check = setup_.options->check_reader_masks;
-    if (!check || source.type != "postgres") return {};
+    if (!check || !source.traits.captures_database) return {};
     const auto ledgers =
         is_first_run_ ? read_ledgers() : std::map{std::pair{source.state_name(), ledger_}};
     if (!ledgers) return std::unexpected(ledgers.error());

@@ -14,12 +14,26 @@ using json_value = base::json::value;
 constexpr std::size_t shown_operators_max = 32;
 
 constexpr const char* rows_metric = "debezium_metrics_RowsScanned";
-constexpr const char* rows_estimated_metric = "weir_postgres_snapshot_rows_estimated";
-constexpr const char* capture_metrics[] = {
-    "debezium_metrics_MilliSecondsBehindSource", rows_metric,
-    "debezium_metrics_SnapshotRunning",          "weir_postgres_slot_lag_bytes",
-    "weir_postgres_slot_safe_wal_bytes",         rows_estimated_metric,
+// A capture of the type TYPE names these metrics weir_TYPE_..., and the others as Debezium does.
+constexpr std::string_view rows_estimated_suffix = "_snapshot_rows_estimated";
+constexpr std::string_view capture_metrics[] = {
+    "debezium_metrics_MilliSecondsBehindSource",
+    rows_metric,
+    "debezium_metrics_SnapshotRunning",
+    "_slot_lag_bytes",
+    "_slot_safe_wal_bytes",
+    rows_estimated_suffix,
 };
+
+// Empty if the task has no such metric.
+std::string metric_ending_in(const auto& samples, std::string_view suffix) {
+    // The samples are sorted by name, so each step skips the other samples of a metric.
+    for (auto at = samples.begin(); at != samples.end();
+         at = samples.lower_bound({at->first.first + '\0', {}})) {
+        if (at->first.first.ends_with(suffix)) return at->first.first;
+    }
+    return {};
+}
 
 json_value tenths(double number) {
     return json_value::of_real(std::round(number * 10) / 10);
@@ -129,6 +143,7 @@ json_value task_metrics::details(std::size_t bytes_max) const {
     out.set("reads", flow_rows(read, budget));
     auto tables = json_value::array();
     const std::lock_guard lock(mutex_);
+    const auto rows_estimated_metric = metric_ending_in(samples_, rows_estimated_suffix);
     // Both metrics are sorted by their last label, the table.
     auto estimate = samples_.lower_bound({rows_estimated_metric, {}});
     for (auto at = samples_.lower_bound({rows_metric, {}});
@@ -161,12 +176,13 @@ std::string task_metrics::figures(std::size_t detail_bytes_max) {
         out.set("dead_letter_rate", tenths(rate));
     out.set("in", tenths(rate_in_.measure(records_in, now_ms)));
     out.set("out", tenths(rate_out_.measure(records_out, now_ms)));
-    for (const auto* name : capture_metrics) {
+    for (const auto suffix : capture_metrics) {
+        const auto name = metric_ending_in(samples_, suffix);
         std::optional<double> sum;
         for (auto at = samples_.lower_bound({name, {}});
              at != samples_.end() && at->first.first == name; ++at)
             sum = sum.value_or(0) + at->second.value;
-        if (sum) add_figure(samples, name, tenths(*sum));
+        if (sum) add_figure(samples, name.c_str(), tenths(*sum));
     }
     if (!samples.items().empty()) out.set("samples", std::move(samples));
     return out.dump();

@@ -203,11 +203,14 @@ TEST(component_graph, finds_a_view_or_copy_whose_input_nothing_writes) {
     const auto stale = [&] { return graph.stale_reader("in", {abandoned, written}); };
     put({.name = "in", .type = "db", .topic = "db.{table}"});
     put({.kind = component_kind::sink, .name = "archive", .type = "file", .from = {"db.a"}});
-    put({.kind = component_kind::sink, .name = "copy", .type = "postgres", .from = {"db.*"}});
+    put({.kind = component_kind::sink,
+         .name = "copy",
+         .traits = {.keeps_tables = true},
+         .from = {"db.*"}});
     EXPECT_EQ(stale(), "");
     put({.kind = component_kind::sink,
          .name = "copy",
-         .type = "postgres",
+         .traits = {.keeps_tables = true},
          .from = {"db.b", "*.a"}});
     EXPECT_EQ(stale(), "sink.copy reads the topic db.a");
     graph.erase("copy");

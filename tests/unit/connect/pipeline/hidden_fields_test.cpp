@@ -4,13 +4,15 @@
 
 #include <gmock/gmock.h>
 
+#include "tests/unit/connect/pipeline/sample_traits.hpp"
+
 namespace weir::connect::pipeline {
 namespace {
 
 component capture(const std::string& list, const std::string& pattern) {
     std::vector<plugin::component_setting> all = {{.name = list, .items = {pattern}},
                                                   {.name = "topic", .text = "db.{schema}.{table}"}};
-    return {.name = "in", .type = "postgres", .settings = {"in", "", std::move(all)}};
+    return {.name = "in", .traits = capture_traits, .settings = {"in", "", std::move(all)}};
 }
 
 component copy(std::vector<data::transform_step> steps) {

@@ -4,6 +4,8 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/unit/connect/pipeline/sample_traits.hpp"
+
 namespace weir::connect::pipeline {
 namespace {
 
@@ -60,7 +62,7 @@ TEST(check_masks, refuses_edits_that_bypass_an_excluded_field) {
 
 TEST(check_masks, refuses_steps_that_move_the_hidden_field) {
     const auto capture = [](std::vector<data::transform_step> steps) {
-        component out = {.kind = component_kind::source, .type = "postgres"};
+        component out = {.kind = component_kind::source, .traits = capture_traits};
         out.smt = std::move(steps);
         out.smt.push_back({.type = "MaskField$Value", .options = {{"fields", "email"}}});
         return out;

@@ -4,6 +4,8 @@
 
 #include <gmock/gmock.h>
 
+#include "tests/unit/connect/pipeline/sample_traits.hpp"
+
 #include "connect/pipeline/sink_steps.hpp"
 
 namespace weir::connect::pipeline {
@@ -14,7 +16,7 @@ using testing::HasSubstr;
 
 component capture(const std::string& layout, const std::string& name = "db") {
     std::vector<plugin::component_setting> all = {{.name = "topic", .text = layout}};
-    return {.name = name, .type = "postgres", .settings = {name, "", std::move(all)}};
+    return {.name = name, .traits = capture_traits, .settings = {name, "", std::move(all)}};
 }
 
 component masking(const std::string& regex, const std::string& from = "*") {
@@ -58,7 +60,7 @@ TEST(check_reader_masks, knows_delimiters_and_lists_of_tables) {
             {.name = "topic", .text = "{prefix}.{schema}.{table}"},
             {.name = "topic.prefix", .text = prefix},
             std::move(more)};
-        return component{.type = "postgres", .settings = {"db", "", std::move(all)}};
+        return component{.traits = capture_traits, .settings = {"db", "", std::move(all)}};
     };
     const plugin::component_setting delimiter{.name = "topic.delimiter", .text = "__"};
     const std::string topic = "eu.shop__public__users";

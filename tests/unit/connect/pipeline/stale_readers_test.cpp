@@ -4,6 +4,8 @@
 
 #include <gmock/gmock.h>
 
+#include "tests/unit/connect/pipeline/sample_traits.hpp"
+
 namespace weir::connect::pipeline {
 namespace {
 
@@ -13,7 +15,7 @@ using testing::IsEmpty;
 component capture(const std::string& list, std::vector<std::string> tables) {
     std::vector<plugin::component_setting> all = {{.name = list, .items = std::move(tables)},
                                                   {.name = "topic", .text = "db.{schema}.{table}"}};
-    return {.name = "in", .type = "postgres", .settings = {"in", "", std::move(all)}};
+    return {.name = "in", .traits = capture_traits, .settings = {"in", "", std::move(all)}};
 }
 
 component filter(const std::string& from, const std::string& to) {
@@ -24,7 +26,7 @@ component filter(const std::string& from, const std::string& to) {
 }
 
 component copy(const std::string& from) {
-    return {.kind = component_kind::sink, .name = "copy", .type = "postgres", .from = {from}};
+    return {.kind = component_kind::sink, .name = "copy", .traits = copy_traits, .from = {from}};
 }
 
 TEST(stale_readers, are_found_behind_stateless_sql_and_not_in_its_loops) {
@@ -86,7 +88,7 @@ TEST(may_write, follows_the_lists_of_tables) {
 TEST(may_write, follows_the_tables_in_a_template_without_the_schema) {
     std::vector<plugin::component_setting> all = {{.name = "tables", .items = {"public.ord*"}},
                                                   {.name = "topic", .text = "db.{table}"}};
-    const component source{.type = "postgres", .settings = {"in", "", std::move(all)}};
+    const component source{.traits = capture_traits, .settings = {"in", "", std::move(all)}};
     EXPECT_TRUE(may_write(source, "db.orders"));
     EXPECT_FALSE(may_write(source, "db.items"));
 }

@@ -4,13 +4,15 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/unit/connect/pipeline/sample_traits.hpp"
+
 namespace weir::connect::pipeline {
 namespace {
 
 bool is_table_after(const std::string& type, decltype(data::transform_step::options) options = {}) {
     pipeline all;
     auto& source = all.components.emplace_back();
-    source.type = "postgres";
+    source.traits = capture_traits;
     source.smt.resize(2);
     source.smt[0].type = "io.debezium.transforms.ExtractNewRecordState";
     source.smt[1].type = type;
@@ -52,7 +54,7 @@ TEST(unwrapped_rows, are_no_table_after_a_router_that_may_merge_topics) {
 TEST(unwrapped_rows, are_traced_through_stateless_sql) {
     pipeline all;
     all.components.resize(3);
-    all.components[0].type = "postgres";
+    all.components[0].traits = capture_traits;
     all.components[0].smt.emplace_back().type = "ExtractNewRecordState";
     all.components[1].kind = all.components[2].kind = component_kind::transform;
     all.components[1].routes = {{.from = "orders", .to = "paid"}};

@@ -6,6 +6,8 @@
 
 #include <array>
 
+#include "connect/plugin/connector_traits.hpp"
+
 namespace weir::connect::plugin {
 namespace {
 
@@ -43,6 +45,47 @@ struct tables {
     }
     std::string verdict() const { return check_plugin(&plugin).value_or("sound"); }
 };
+
+TEST(plugin_check, traits_must_name_options_of_the_connector) {
+    tables of;
+    of.connector.topic_option = text("topic");
+    EXPECT_EQ(of.verdict(), "connector ticks has a topic_option that is none of its options");
+    of.connector.topic_option = text("rate");
+    weir_resource held = {.size = sizeof(weir_resource), .kind = text("id"), .option = text("no")};
+    of.connector.resource = &held;
+    EXPECT_TRUE(of.verdict().ends_with("without an option that names it"));
+    held.option = text("rate");
+    EXPECT_EQ(of.verdict(), "sound");
+    held.drop = {nullptr, 1};
+    EXPECT_TRUE(of.verdict().ends_with("null or too long"));
+    held.size = 8;
+    EXPECT_TRUE(of.verdict().ends_with("too short"));
+}
+
+TEST(connector_traits, come_from_the_table_and_not_from_the_type) {
+    tables of;
+    of.connector.type = text("postgres");
+    EXPECT_FALSE(traits_of(of.connector).captures_database);
+    of.connector.type = text("mysql");
+    of.connector.traits = WEIR_CAPTURES_DATABASE | WEIR_KEEPS_TABLES;
+    const auto traits = traits_of(of.connector);
+    EXPECT_TRUE(traits.captures_database);
+    EXPECT_FALSE(traits.keeps_tables || traits.declares_files);
+}
+
+TEST(connector_traits, of_a_table_of_an_earlier_release_follow_from_its_type) {
+    tables of;
+    of.connector.size = offsetof(weir_connector, traits);
+    of.connector.traits = WEIR_CAPTURES_DATABASE;  // beyond the size, so it must not be read
+    of.connector.topic_option = {nullptr, 1};
+    EXPECT_EQ(of.verdict(), "sound");
+    EXPECT_FALSE(traits_of(of.connector).captures_database);
+    of.connector.type = text("file");
+    EXPECT_TRUE(traits_of(of.connector).declares_files);
+    of.connector.type = text("postgres");
+    EXPECT_TRUE(traits_of(of.connector).captures_database);
+    EXPECT_EQ(traits_of(of.connector).resource.short_kind(), "slot");
+}
 
 TEST(plugin_check, sound_tables_pass) {
     EXPECT_EQ(tables().verdict(), "sound");
