@@ -1,7 +1,10 @@
 # Weir: one program for data integration and change data capture.
 # Each folder that has a CMakeLists.txt is one library; what it may link is what tests/tidy allows.
 cmake_minimum_required(VERSION 3.25)
-project(weir VERSION 0.1.0 LANGUAGES C CXX)
+file(STRINGS base/version.hpp version REGEX "version = ")
+string(REGEX MATCH "[0-9]+[.][0-9]+[.][0-9]+" version "${version}")
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS base/version.hpp)
+project(weir VERSION ${version} LANGUAGES C CXX)
 
 set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)

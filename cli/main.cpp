@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "base/text/nearest_name.hpp"
+#include "base/version.hpp"
 #include "cli/console/job_child.hpp"
 #include "cli/help.hpp"
 #include "cli/tools/registry.hpp"
@@ -163,7 +164,7 @@ int dispatch(const arguments& given) {
     if (given.empty()) return usage(stderr);
     if (is_help_option(given[0])) return usage(stdout);
     if (given[0] == "--version") {
-        fmt::print("weir {}\n", WEIR_VERSION);
+        fmt::print("weir {}\n", base::version);
         return exit_ok;
     }
     // Internal: tests a plugin in a child process before the parent loads it.

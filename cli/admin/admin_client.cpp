@@ -6,6 +6,7 @@
 
 #include "base/time/attempts.hpp"
 #include "base/time/backoff.hpp"
+#include "base/version.hpp"
 #include "broker/protocol/messages/describe_cluster_request.hpp"
 #include "broker/protocol/messages/describe_cluster_response.hpp"
 #include "broker/protocol/messages/find_coordinator_request.hpp"
@@ -200,7 +201,7 @@ task<tool_result<channel*>> admin_client::connect_to(candidate to, time_point de
         if (open && opened->peer() == to.where) co_return opened.get();
     }
     broker::rpc::channel_options options{.client_id = options_.client_id,
-                                         .software_version = WEIR_VERSION,
+                                         .software_version = base::version,
                                          .security = options_.security,
                                          .server_name = to.name};
     auto opening = channel::open(shard_, connector_, to.where, std::move(options), deadline);

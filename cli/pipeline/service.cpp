@@ -6,6 +6,7 @@
 #include "base/http/gate.hpp"
 #include "base/log.hpp"
 #include "base/time/clock.hpp"
+#include "base/version.hpp"
 #include "cli/console/job_table.hpp"
 #include "cli/console/page_files.hpp"
 #include "cli/console/routes.hpp"
@@ -23,7 +24,7 @@ namespace rest = connect::rest;
 
 rest::backend backend_of(connect::herder::herder& herder, connect::herder::member& member,
                          broker::node* node) {
-    rest::backend out{.connectors = herder, .version = "0.1.0"};
+    rest::backend out{.connectors = herder, .version = base::version};
     if (node == nullptr) {
         // A restart would not help a worker that cannot reach its group, so it stays healthy.
         out.trouble = [&member](rest::probe probe) {

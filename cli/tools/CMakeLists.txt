@@ -1,7 +1,6 @@
 weir_library(weir_tool_support
   COLD connection.cpp offset_json.cpp options.cpp pattern.cpp subcommands.cpp table.cpp usage.cpp
   LINK weir_admin weir_standard_io weir_records_json)
-target_compile_definitions(weir_tool_support PUBLIC WEIR_VERSION="${PROJECT_VERSION}")
 
 # The tools that handle each record of a topic or a file, and so have to be fast.
 weir_library(weir_record_tools segments/batch_records.cpp segments/log_dump.cpp

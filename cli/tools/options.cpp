@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <limits>
 
+#include "base/version.hpp"
 #include "cli/admin/java/text.hpp"
 #include "cli/tools/join.hpp"
 #include "cli/tools/usage.hpp"
@@ -162,7 +163,7 @@ int usage_error(std::span<const option> options, std::string_view message) {
 }
 
 std::string_view version_text() {
-    return WEIR_VERSION;
+    return base::version;
 }
 
 }  // namespace weir::cli::tools

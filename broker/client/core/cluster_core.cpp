@@ -6,6 +6,7 @@
 
 #include "base/time/attempts.hpp"
 #include "base/time/backoff.hpp"
+#include "base/version.hpp"
 #include "broker/protocol/messages/api_versions_request.hpp"
 #include "broker/protocol/messages/find_coordinator_response.hpp"
 
@@ -15,7 +16,7 @@ namespace {
 using protocol::api_key;
 
 constexpr std::string_view software_name = "weir";
-constexpr std::string_view software_version = "0.1.0";
+constexpr std::string_view software_version = base::version;
 constexpr std::string_view transaction_version_feature = "transaction.version";
 constexpr time_us silence_max = 1000 * us_per_ms;
 
