@@ -1,5 +1,5 @@
-// definition: the content of a definition event (docs/POSTGRES.md), and what a change from one
-// definition to the next requires. Pure.
+// definition: the content of a definition event (docs/POSTGRES_REFERENCE.md), and what a change
+// from one definition to the next requires. Pure.
 #pragma once
 
 #include <functional>
