@@ -322,10 +322,12 @@ def money_without_two_decimals_is_a_problem_without_exact(sync):
 @full_scenario
 def an_index_function_that_needs_a_search_path_is_named(sync):
     sync.source("""create function f(int) returns int language sql immutable as 'select $1';
-        create function g(int) returns bool language sql immutable as 'select f($1) > 0';
+        create function g(int) returns bool language sql immutable as 'select public.f($1) > 0';
         create table t(id int primary key, v int); insert into t values (1, 1)""")
     sync.start().equal("t")
-    sync.source("create index on t(v) where g(v)")
+    # Postgres 17 and later do not build an index with the second body.
+    sync.source("""create index on t(v) where g(v); create or replace function g(int)
+        returns bool language sql immutable as 'select f($1) > 0'""")
     assert re.search('function "g" during inlining.*ALTER FUNCTION', sync.verb("verify", 2))
 
 
