@@ -317,9 +317,24 @@ def slots():
         assert "slot weir_c" in owner.rest.call("DELETE", "/connectors/c").headers["Warning"]
 
 
+def shared_slot_survives_a_removal_while_stopped():
+    with Postgres() as server, Workers("", 1, "weir") as group:
+        worker = group[0]
+        server.sql("create table t (id int primary key)")
+        source = (f'type = "postgres"\ndsn = "{server.dsn()}"\n"slot.name" = "shared"\n'
+                  '"slot.drop_on_delete" = true\n')
+        worker.reload_with("[source.a]\n" + source)
+        worker.await_log("streaming from")
+        worker.stop()
+        write_text(worker.file, read_text(worker.file).replace("[source.a]", "[source.b]"))
+        worker.start()
+        worker.await_log("source.a: its replication slot stays, because source.b uses it")
+
+
 if __name__ == "__main__":
     run_scenarios([states_last, unloadable_connector, restart_sees_other_connectors,
                    lone_workers, one_answer],
                   [one_answer_embedded, outage_alone, outage_of_group,
                    stuck_task_delays_nothing, growth_keeps_connectors,
-                   tasks_avoid_a_worker_that_cannot_load_them, slots])
+                   tasks_avoid_a_worker_that_cannot_load_them, slots,
+                   shared_slot_survives_a_removal_while_stopped])
