@@ -58,6 +58,8 @@ INTENDED = [
              "a back-filled row has the LSN of its watermark, and not null"),
     Intended("signal_(blocking|conditions)", r"(blocking\.public\.a\[[45]|\.a\[0)\]\.headers$",
              "a row that a condition selects has the header __weir.partial"),
+    Intended("signal_conditions", r"\.c\[0\]\.headers$",
+             "the first back-filled row of a table without a key has the header __weir.keyless"),
     Intended("signal_conditions", r"\.c\[(0\]\.value\.after\.n|1\])$",
              "all rows of a table without a key are read, and not one per chunk"),
     Intended("crud_basic|crud_no_tombstones|pk_change|ri_default|schema_add_column",
