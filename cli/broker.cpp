@@ -13,11 +13,11 @@
 #include "base/memory.hpp"
 #include "broker/server/node.hpp"
 #include "broker/server/node_security.hpp"
+#include "cli/broker.hpp"
 #include "cli/config_files.hpp"
 #include "cli/fetch_url.hpp"
 #include "cli/process.hpp"
 #include "cli/run_signals.hpp"
-#include "cli/verb.hpp"
 #include "config/external_settings.hpp"
 
 extern char** environ;

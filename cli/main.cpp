@@ -8,8 +8,11 @@
 
 #include "base/text/nearest_name.hpp"
 #include "base/version.hpp"
+#include "cli/broker.hpp"
 #include "cli/console/job_child.hpp"
 #include "cli/help.hpp"
+#include "cli/pipeline/run.hpp"
+#include "cli/tool.hpp"
 #include "cli/tools/registry.hpp"
 #include "cli/verb.hpp"
 #include "cli/verbs/trace/verb.hpp"

@@ -5,8 +5,8 @@
 #include <filesystem>
 
 #include "cli/help.hpp"
+#include "cli/tool.hpp"
 #include "cli/tools/registry.hpp"
-#include "cli/verb.hpp"
 
 namespace weir::cli {
 namespace {

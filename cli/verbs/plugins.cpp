@@ -5,7 +5,7 @@
 #include <cstdlib>
 
 #include "cli/client/loading.hpp"
-#include "cli/verb.hpp"
+#include "cli/verbs/verbs.hpp"
 #include "connect/plugin/option_row.hpp"
 
 namespace weir::cli {

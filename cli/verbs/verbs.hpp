@@ -3,6 +3,19 @@
 
 #include "cli/verb.hpp"
 
+namespace weir::cli {
+
+// weir check [FILE|DIR] [--connect] [--json]: all that is wrong with a pipeline.
+int check_pipeline(const arguments& given);
+
+// weir test [FILE|DIR] [--json]: runs the [[test]] cases of a pipeline, without a broker.
+int test_pipeline(const arguments& given);
+
+// weir plugins [TYPE] [--json]: the connectors there are, or the options of one.
+int list_plugins(const arguments& given);
+
+}  // namespace weir::cli
+
 namespace weir::cli::verbs {
 
 // weir tap TOPIC...: the records of topics, as they come.

@@ -7,6 +7,7 @@
 #include "cli/client/loading.hpp"
 #include "cli/client/option_table.hpp"
 #include "cli/verbs/test/test_run.hpp"
+#include "cli/verbs/verbs.hpp"
 #include "transforms/sql/values/json_value.hpp"
 
 namespace weir::cli {

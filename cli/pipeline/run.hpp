@@ -1,0 +1,11 @@
+// run: the verb `weir run`.
+#pragma once
+
+#include "cli/verb.hpp"
+
+namespace weir::cli {
+
+// weir run [FILE|DIR]: runs a pipeline until it is told to stop.
+int run_pipeline(const arguments& given);
+
+}  // namespace weir::cli
