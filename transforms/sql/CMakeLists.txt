@@ -5,7 +5,7 @@ find_library(PG_QUERY_LIBRARY pg_query REQUIRED)
 weir_library(weir_sql values/decimal.cpp values/decimal_math.cpp aggregate.cpp
   records/column_decoder.cpp values/date_format.cpp values/json_value.cpp functions/to_json.cpp
   values/moment.cpp program.cpp query.cpp records/record_row.cpp binding/row_source.cpp
-  values/stored_value.cpp values/type.cpp functions/array.cpp functions/array_text.cpp
+  functions/stored_value.cpp values/type.cpp functions/array.cpp functions/array_text.cpp
   functions/bytes.cpp functions/json.cpp functions/log_line.cpp functions/logic.cpp
   functions/number.cpp functions/number_text.cpp functions/numeric.cpp functions/pattern.cpp
   functions/real.cpp functions/text.cpp functions/time.cpp functions/time_parts.cpp

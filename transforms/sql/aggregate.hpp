@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "transforms/sql/values/stored_value.hpp"
+#include "transforms/sql/functions/stored_value.hpp"
 
 namespace weir::transforms::sql {
 

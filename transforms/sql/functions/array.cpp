@@ -5,10 +5,10 @@
 
 #include "transforms/sql/functions/function_table.hpp"
 #include "transforms/sql/functions/functions.hpp"
+#include "transforms/sql/functions/stored_value.hpp"
 #include "transforms/sql/values/characters.hpp"
 #include "transforms/sql/values/reused.hpp"
 #include "transforms/sql/values/size_limits.hpp"
-#include "transforms/sql/values/stored_value.hpp"
 
 namespace weir::transforms::sql {
 namespace {

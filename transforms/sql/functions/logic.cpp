@@ -5,7 +5,7 @@
 
 #include "base/text/ascii.hpp"
 #include "transforms/sql/functions/functions.hpp"
-#include "transforms/sql/values/stored_value.hpp"
+#include "transforms/sql/functions/stored_value.hpp"
 
 namespace weir::transforms::sql {
 namespace {

@@ -1,5 +1,5 @@
 // char(n), citext and enums: their order, comparisons and casts. resolution.cpp chooses these rows.
-#include "transforms/sql/values/text_variants.hpp"
+#include "transforms/sql/functions/text_variants.hpp"
 
 #include <fmt/format.h>
 

@@ -8,11 +8,11 @@
 #include "base/endian.hpp"
 #include "base/varint.hpp"
 #include "connect/converters/json_reader.hpp"
+#include "transforms/sql/functions/stored_value.hpp"
+#include "transforms/sql/functions/text_variants.hpp"
 #include "transforms/sql/values/decimal.hpp"
 #include "transforms/sql/values/json_value.hpp"
 #include "transforms/sql/values/moment.hpp"
-#include "transforms/sql/values/stored_value.hpp"
-#include "transforms/sql/values/text_variants.hpp"
 
 namespace weir::transforms::views {
 namespace {

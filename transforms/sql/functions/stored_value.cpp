@@ -1,13 +1,13 @@
-#include "transforms/sql/values/stored_value.hpp"
+#include "transforms/sql/functions/stored_value.hpp"
 
 #include <algorithm>
 #include <cmath>
 #include <cstring>
 
+#include "transforms/sql/functions/text_variants.hpp"
 #include "transforms/sql/values/decimal.hpp"
 #include "transforms/sql/values/json_value.hpp"
 #include "transforms/sql/values/moment.hpp"
-#include "transforms/sql/values/text_variants.hpp"
 
 namespace weir::transforms::sql {
 namespace {
