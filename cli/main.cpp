@@ -15,7 +15,7 @@
 #include "cli/tool.hpp"
 #include "cli/tools/registry.hpp"
 #include "cli/verb.hpp"
-#include "cli/verbs/trace/verb.hpp"
+#include "cli/verbs/trace/trace.hpp"
 #include "cli/verbs/verbs.hpp"
 #include "connect/plugin/library.hpp"
 

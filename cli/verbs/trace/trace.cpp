@@ -1,4 +1,4 @@
-#include "cli/verbs/trace/verb.hpp"
+#include "cli/verbs/trace/trace.hpp"
 
 #include <fmt/format.h>
 #include <unistd.h>
