@@ -10,8 +10,8 @@
 #include <mutex>
 
 #include "connect/stores/component_store.hpp"
+#include "connect/worker/deployment.hpp"
 #include "connect/worker/task/plugin_task.hpp"
-#include "connect/worker/worker.hpp"
 
 namespace weir::connect::worker {
 

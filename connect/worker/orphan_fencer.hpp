@@ -6,8 +6,9 @@
 #include <thread>
 #include <vector>
 
+#include "connect/worker/deployment.hpp"
 #include "connect/worker/task/task_setup.hpp"
-#include "connect/worker/worker.hpp"
+#include "connect/worker/task/worker_options.hpp"
 
 namespace weir::connect::worker {
 

@@ -5,8 +5,8 @@
 #include "connect/limits/admission.hpp"
 #include "connect/worker/core/lasting_problem.hpp"
 #include "connect/worker/core/supervision.hpp"
+#include "connect/worker/deployment.hpp"
 #include "connect/worker/task/task_setup.hpp"
-#include "connect/worker/worker.hpp"
 
 namespace weir::connect::worker {
 

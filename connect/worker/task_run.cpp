@@ -6,8 +6,12 @@
 #include "connect/limits/process_limits.hpp"
 #include "connect/worker/component_hooks.hpp"
 #include "connect/worker/sink/sink_origin.hpp"
+#include "connect/worker/sink/sink_run.hpp"
+#include "connect/worker/source/source_run.hpp"
 #include "connect/worker/task/ownership.hpp"
 #include "connect/worker/task/state_owner.hpp"
+#include "connect/worker/transform/transform_run.hpp"
+#include "connect/worker/view/view_run.hpp"
 
 namespace weir::connect::worker {
 namespace {
@@ -37,7 +41,7 @@ run_end prepare_and_run(task_setup& setup, component_hooks& hooks) {
     if (!take_over(setup)) return asked();
     if (const auto prepared = hooks.prepare(setup); !prepared.is_ok()) return end_of(prepared);
     if (setup.control->is_ending()) return asked();
-    if (kind == component_kind::transform) return run_transform(setup);
+    if (kind == component_kind::transform) return run_transform(setup, run_view);
     return kind == component_kind::source ? run_source(setup) : run_sink(setup);
 }
 

@@ -15,8 +15,6 @@
 namespace weir::connect::worker {
 namespace {
 
-constexpr std::int32_t task_count_max = 1000;
-
 // The sinks and transforms. A client error may mean that the cluster is unreachable.
 std::vector<lag_watch::watched> readers_of(supervisor& tasks) {
     std::vector<lag_watch::watched> out;
@@ -82,11 +80,6 @@ bool has_fitting_connector(const deployment& wanted) {
 }
 
 }  // namespace
-
-std::int32_t task_count(const pipeline::component& component) {
-    if (component.kind == pipeline::component_kind::source) return 1;
-    return std::clamp(component.tasks, 1, task_count_max);
-}
 
 worker::worker(std::shared_ptr<supervisor> tasks)
     : supervisor_(std::move(tasks)),

@@ -1,5 +1,7 @@
 // One run of a sink task: reads records, passes them to the connector, retries and commits until it
 // is stopped or fails. Belongs to the thread of the run.
+#include "connect/worker/sink/sink_run.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -1,5 +1,7 @@
 // One run of a source task: loads its positions, then polls, sends and commits until it is stopped
 // or fails. Belongs to the thread of the run.
+#include "connect/worker/source/source_run.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -80,11 +80,6 @@ kafka::client_options client_options_of(const task_setup& of, const std::string&
 // The same without a log, for a client that belongs to no task.
 kafka::client_options client_options_of(const worker_options& worker, std::string client_id);
 
-run_end run_source(const task_setup& task);
-run_end run_sink(const task_setup& task);
-run_end run_transform(const task_setup& task);
-run_end run_view(const task_setup& setup, std::unique_ptr<data::stream_transform> transform);
-
 void wait_while_paused(const task_setup& setup);
 
 }  // namespace weir::connect::worker

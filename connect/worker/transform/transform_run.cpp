@@ -3,6 +3,8 @@
 //
 // Invariant: a transaction holds the results and dead letters of exactly those records that its
 // offsets cover. After a failed write nothing is committed; the next run reads the records again.
+#include "connect/worker/transform/transform_run.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -270,13 +272,13 @@ class transform_run {
 
 }  // namespace
 
-run_end run_transform(const task_setup& task) {
+run_end run_transform(const task_setup& task, stateful_runner run_stateful) {
     const auto setup = with_memory(task);
     if (!setup.options->streams) return cannot_heal("this worker has no SQL engine");
     transform_avro avro(setup);
     auto transform = setup.options->streams(avro.definition());
     if (!transform) return cannot_heal(setup.component->describe(transform.error().front()));
-    auto ended = (*transform)->stateful() != nullptr ? run_view(setup, std::move(*transform))
+    auto ended = (*transform)->stateful() != nullptr ? run_stateful(setup, std::move(*transform))
                                                      : transform_run(setup, **transform).run();
     if (ended.how != core::end_kind::may_heal) return ended;
     // retry.for does not limit the wait for the registry.

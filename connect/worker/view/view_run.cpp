@@ -3,6 +3,8 @@
 //
 // Invariant: a transaction holds the state, with its input offsets, and everything that those
 // records caused to be written. After a failure, the next run restores the last commit.
+#include "connect/worker/view/view_run.hpp"
+
 #include <algorithm>
 
 #include "base/time/clock.hpp"
