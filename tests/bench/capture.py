@@ -43,6 +43,24 @@ SETTINGS = {"fsync": "on", "shared_buffers": "512MB", "max_wal_size": "16GB",
             "checkpoint_timeout": "1h"}
 
 
+def wait_for_end(address, topic, is_reached, seconds):
+    """Polls the end of partition 0 with one client. A new client for each poll would take CPU time
+    from the measured system."""
+    consumer = confluent_kafka.Consumer({"bootstrap.servers": address, "group.id": "none",
+                                         "log_level": 0})
+    place = confluent_kafka.TopicPartition(topic, 0)
+
+    def end():
+        try:
+            return consumer.get_watermark_offsets(place, timeout=5, cached=False)[1]
+        except confluent_kafka.KafkaException:
+            return 0
+    try:
+        return machine.wait_until(lambda: is_reached(end()), seconds)
+    finally:
+        consumer.close()
+
+
 class Capture(movers.Weir):
     """`weir run` with one source of this database."""
 
@@ -89,23 +107,11 @@ class Capture(movers.Weir):
 
     def wait_records(self, topic, count, seconds=600):
         """Until so many are in the topic, markers of transactions apart."""
-        consumer = confluent_kafka.Consumer({"bootstrap.servers": self.address,
-                                             "group.id": "none", "log_level": 0})
-        place = confluent_kafka.TopicPartition(topic, 0)
-
-        def end():
-            try:
-                return consumer.get_watermark_offsets(place, timeout=5, cached=False)[1]
-            except confluent_kafka.KafkaException:
-                return 0
-
-        def complete():
+        def complete(end):
             if self.process.poll() is not None:
                 raise RuntimeError(f"it has ended: {self.said()}")
-            return end() >= count and self.written() >= count
-        done = machine.wait_until(complete, seconds)
-        consumer.close()
-        if not done:
+            return end >= count and self.written() >= count
+        if not wait_for_end(self.address, topic, complete, seconds):
             raise RuntimeError(f"only {self.written()} records came: {self.said()}")
         return time.monotonic() - self.begun
 
@@ -173,7 +179,7 @@ class Debezium(movers.Connect):
         machine.wait_until(lambda: not self.server.slot(self.slot)["active"], 60)
 
     def wait_records(self, topic, count, seconds=600):
-        if not machine.wait_until(lambda: movers.end_of(self.address, topic) >= count, seconds):
+        if not wait_for_end(self.address, topic, lambda end: end >= count, seconds):
             raise RuntimeError(f"only {movers.end_of(self.address, topic)} records came")
         return time.monotonic() - self.begun
 
