@@ -5,7 +5,7 @@
 
 namespace weir::cli {
 
-// weir broker [server.properties|FILE.toml]: runs a broker until it is told to stop.
+// weir broker [server.properties|FILE.toml]: runs a broker until a signal stops it.
 int run_broker(const arguments& given);
 
 }  // namespace weir::cli

@@ -21,7 +21,7 @@ tool_result<std::vector<broker::io::endpoint>> parse_bootstrap(std::string_view 
 // The numbers of a host, IPv4 first as Java prefers it; none when it is not known.
 std::vector<std::string> addresses_of(const std::string& host);
 
-// Looks the names up; those that are not known are told and left out, and there must be others.
+// Resolves the host names. It logs and skips unknown ones, and fails if none is left.
 tool_result<std::vector<bootstrap_server>> resolve(
     const std::vector<broker::io::endpoint>& endpoints);
 

@@ -5,7 +5,7 @@
 
 namespace weir::cli {
 
-// weir run [FILE|DIR]: runs a pipeline until it is told to stop.
+// weir run [FILE|DIR]: runs a pipeline until a signal stops it.
 int run_pipeline(const arguments& given);
 
 }  // namespace weir::cli

@@ -104,8 +104,8 @@ snapshot_step snapshot_phase::next_row(milliseconds timeout) {
     return snapshot_step::row;
 }
 
-// A unit ends where a range does, so that no row of it is given again after an interruption; or
-// within one that takes very long.
+// A unit ends at the end of a range, so that an interruption repeats none of its rows. If a range
+// takes very long, the unit ends inside it.
 bool snapshot_phase::unit_ends(bool range_ends) {
     const auto now = clock::now();
     if (range_ends) return now - snapshot_began_ >= snapshot_unit_max;

@@ -142,7 +142,7 @@ void table_follower::note_surveyed_names(const known_tables& now) {
 // Tables whose rows are owed are read beside the stream; so are those that a run before was
 // reading.
 void table_follower::begin_backfill() {
-    // One that is under way goes on by itself; tables that came meanwhile are for the next one.
+    // A running back-fill continues. Tables that were added meanwhile wait for the next one.
     const auto* reads = task_.events->backfilling();
     needs_survey_ = reads != nullptr && !reads->ended();
     const auto left = backfill_state::from_text(task_.events->reached().backfill,
@@ -230,7 +230,7 @@ void table_follower::look_for_rewrites() {
 // False: the survey failed, now or a short while ago.
 bool table_follower::adopt_survey() {
     if (clock::now() < tables_due_) return false;
-    // With a session of its own: that of the stream is for others to interrupt.
+    // The survey opens its own session, because other threads may interrupt the stream's.
     auto now = survey_beside();
     if (!now) {
         tables_due_ = clock::now() + tables_again;
