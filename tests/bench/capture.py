@@ -211,11 +211,14 @@ class Bench:
 
     def keep(self, work, system, **numbers):
         self.rows.append({"work": work, "system": system, **numbers})
-        print(f"{work:<10}{system:<36}" + ", ".join(f"{k} {v}" for k, v in numbers.items()),
+        print(f"{work:<14}{system:<36}" + ", ".join(f"{k} {v}" for k, v in numbers.items()),
               file=sys.stderr, flush=True)
 
     def prepare(self):
         self.server.sql(f"create database {DATABASE}")
+        self.create_accounts()
+
+    def create_accounts(self):
         self.server.sql(f"""create table pgbench_accounts(aid int primary key, bid int,
             abalance int, filler char(84));
             insert into pgbench_accounts select g, g / 100000 + 1, 0, ''

@@ -32,6 +32,17 @@ def process_cpu(pid):
         return 0.0
 
 
+def family_cpu(pid):
+    """CPU seconds of a process and its children, including those that have exited."""
+    while True:
+        before = stat_fields(pid)
+        processes = (stat_fields(entry) for entry in os.listdir("/proc") if entry.isdigit())
+        family = [before, *(each for each in processes if each and int(each[1]) == pid)]
+        # A child that is reaped during the scan would be missing from the sum.
+        if stat_fields(pid)[13:15] == before[13:15]:
+            return sum(int(field) for each in family for field in each[11:15]) / TICKS
+
+
 def cores_used(cpu_seconds, seconds):
     before = cpu_seconds()
     time.sleep(seconds)

@@ -32,6 +32,8 @@ HEADINGS = {
     "p50_ms": "p50, ms", "p99_ms": "p99, ms", "commit_p50_ms": "commit p50, ms",
     "after_commit_p50_ms": "after commit p50, ms", "after_commit_p99_ms": "after commit p99, ms",
     "first_event_ms": "first event, ms", "anonymous_mib": "peak anonymous memory, MiB",
+    "source_cpu_s_per_million": "source's CPU s per million",
+    "target_cpu_s_per_million": "target's CPU s per million",
     "file_mib": "file, MiB", "mean_mib": "mean memory, MiB",
 }
 

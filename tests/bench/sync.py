@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """The Postgres sink compared with logical replication and Debezium's JDBC sink: the first load, a
 backlog of changes and latency. Also an exact snapshot compared with COPY, and the cost of cuts.
+The parts wide-weir and wide-logical copy 50 wide tables instead of one narrow table.
 
     tests/bench/sync.py --write-docs    everything, on a quiet machine
     tests/bench/sync.py --only weir     Weir alone, end to end
@@ -13,22 +14,45 @@ import tempfile
 import time
 
 import capture
+import machine
 import pipeline_systems as movers
 import pipelines
 import systems
 from capture import ACCOUNTS, DATABASE, LIVE
-from node import wait_for, write_text
+from node import read_text, wait_for, write_text
 from postgres_capture import component
 from postgres_server import PASSWORD, Postgres, needs_postgres
 from sync_pair import Database
+from wide_tables import Wide
 
 MARKS = "<!-- sync: begin -->", "<!-- sync: end -->"
 RATE = 1000  # transactions per second
-TABLES = "(pgbench_accounts|live)"
-TARGET = """drop schema if exists weir cascade; drop table if exists pgbench_accounts, live;
+EMPTY = "drop schema if exists weir, public cascade; create schema public"
+TARGET = """
     create table pgbench_accounts(aid int primary key, bid int, abalance int, filler char(84));
     create table live(id int primary key, stamp bigint,
                       inserted timestamptz default clock_timestamp())"""
+
+
+class Accounts:
+    """The narrow workload. `create` fills the source and makes the target's empty tables; `change`
+    writes the backlog and returns its size. The queries `last_loaded` and `last_changed` return
+    the same rows in both databases once the load or the backlog has arrived."""
+    prefix, tables, has_latency = "", ["pgbench_accounts", "live"], True
+
+    def __init__(self, bench):
+        self.bench, self.rows = bench, bench.options.rows
+        balance = "select abalance from pgbench_accounts where aid = {}"
+        self.last_loaded = balance.format(self.rows)
+        self.last_changed = balance.format(bench.options.changes)
+
+    def create(self):
+        self.bench.create_accounts()
+        self.bench.source("create sequence ids")
+        self.bench.target(TARGET)
+
+    def change(self):
+        return self.bench.update_accounts()
 
 
 class System:
@@ -37,6 +61,7 @@ class System:
 
     def __init__(self, bench, cleanup):
         self.bench, self.cleanup, self.target = bench, cleanup, bench.target
+        self.pattern = f"({'|'.join(bench.workload.tables)})"
 
     def capture(self, options, bootstrap=None):
         weir = capture.Capture(self.bench.fresh(), self.bench.server, bootstrap=bootstrap)
@@ -65,7 +90,7 @@ class Weir(System):
 
     def resume(self):
         self.process.sink = self.sink
-        self.process.start(TABLES, "initial")
+        self.process.start(self.pattern, "initial")
 
     def pause(self):
         self.process.pause()
@@ -79,7 +104,7 @@ class WeirSink(Weir):
 
     def fill(self, records):
         self.process.sink = ""
-        self.process.start(TABLES, "initial")
+        self.process.start(self.pattern, "initial")
         self.process.wait_streaming()
         self.process.wait_records(ACCOUNTS, records)
         self.pause()
@@ -93,7 +118,7 @@ class Logical(System):
 
     def __init__(self, bench, cleanup):
         super().__init__(bench, cleanup)
-        bench.server.sql("create publication native for table pgbench_accounts, live", DATABASE)
+        bench.source(f"create publication native for table {', '.join(bench.workload.tables)}")
         cleanup.callback(capture.drop_slot, bench.server, "native")
         self.target(f"create subscription native connection '{bench.server.dsn(DATABASE)}' "
                     "publication native with (enabled = false)")
@@ -101,6 +126,10 @@ class Logical(System):
 
     def resume(self):
         self.target("alter subscription native enable")
+
+    def is_loaded(self):
+        """A table leaves these states in the transaction that copies its rows."""
+        return not self.target("select from pg_subscription_rel where srsubstate in ('i', 'd')")
 
     def pause(self):
         wait_for(lambda: not self.target("select from pg_subscription_rel where srsubstate <> 'r'"),
@@ -120,7 +149,7 @@ class Jdbc(System):
         # With one thread, the last row of the table is also the last of the topic.
         self.source = self.capture({"converter": "json_schema", "key_converter": "json_schema",
                                     "snapshot.threads": 1}, kafka.address)
-        self.source.start(TABLES, "initial")
+        self.source.start(self.pattern, "initial")
         self.records = 0
         self.process = movers.Connect(bench.fresh(), kafka.address, heap="-Xms2G -Xmx2G",
                                       plugin_path=plugins, plugin_discovery="service_load")
@@ -166,10 +195,20 @@ class Jdbc(System):
         self.set_state("copy", "pause", "PAUSED")
 
 
+COPIES = {"weir": (Weir, Accounts), "sink": (WeirSink, Accounts), "logical": (Logical, Accounts),
+          "jdbc": (Jdbc, Accounts), "wide-weir": (Weir, Wide), "wide-logical": (Logical, Wide)}
+
+
+def server_cpu(server):
+    postmaster = read_text(os.path.join(server.data, "postmaster.pid")).split()[0]
+    return machine.family_cpu(int(postmaster))
+
+
 class Bench(capture.Bench):
     def __init__(self, options, directory, server, target):
         super().__init__(options, directory, server)
-        self.target = Database(target, DATABASE)
+        self.source, self.target = Database(server, DATABASE), Database(target, DATABASE)
+        self.workload = None
 
     def wait(self, system, condition):
         try:
@@ -178,22 +217,36 @@ class Bench(capture.Bench):
             error.add_note(system.process.last_words() if system.process else "")
             raise
 
-    def measure_backlog(self, work, system, count):
-        last = f"select abalance from pgbench_accounts where aid = {count}"
-        wanted = self.server.sql(last, DATABASE)
+    def measure_backlog(self, work, system, count, last):
+        wanted = self.source(last)
         system.fill(count)
-        for each in (self.server, self.target.server):
-            each.sql("checkpoint")
+        for each in (self.source, self.target):
+            each("checkpoint")
         self.quiet()
-        used, begin = system.cpu(), time.monotonic()
+
+        def cpu():
+            return system.cpu(), server_cpu(self.server), server_cpu(self.target.server)
+
+        before, begin = cpu(), time.monotonic()
         system.resume()
         self.wait(system, lambda: self.target(last) == wanted and system.is_loaded())
-        used, seconds = system.cpu() - used, time.monotonic() - begin
-        self.keep(work, system.label, rows_per_s=round(count / seconds),
-                  cpu_s_per_million=system.process and round(used / count * 1e6, 2),
+        seconds = time.monotonic() - begin
+        own, source, target = (round((end - start) / count * 1e6, 2)
+                               for start, end in zip(before, cpu()))
+        self.keep(self.workload.prefix + work, system.label, rows_per_s=round(count / seconds),
+                  cpu_s_per_million=system.process and own, source_cpu_s_per_million=source,
+                  target_cpu_s_per_million=target,
                   peak_mib=system.process and system.process.memory())
-        totals = "select count(*), sum(abalance) from pgbench_accounts"
-        assert self.target(totals) == self.server.sql(totals, DATABASE), "the copy differs"
+        self.check_copy()
+
+    def check_copy(self):
+        """Compares the count and a hash of the rows' text. The target is read first, so that a
+        measurement that ended too early fails."""
+        digests = " union all ".join(
+            f"select '{table}', count(*), sum(hashtextextended(t::text, 0)) from {table} t"
+            for table in self.workload.tables)
+        if different := set(self.target(digests)) ^ set(self.source(digests)):
+            raise RuntimeError(f"the copy differs: {sorted({each[0] for each in different})}")
 
     def measure_commits(self, system):
         script = os.path.join(self.server.directory, "insert.sql")
@@ -213,20 +266,22 @@ class Bench(capture.Bench):
                   rows_per_s=round(len(ages) / self.options.seconds),
                   p50_ms=capture.percentile(ages, 50), p99_ms=capture.percentile(ages, 99))
 
-    def reset(self):
-        """Gives every system the same table: in key order and without dead rows."""
-        self.server.sql("""truncate live; create sequence if not exists ids;
-            cluster pgbench_accounts using pgbench_accounts_pkey""", DATABASE)
-        self.server.sql("vacuum analyze pgbench_accounts", DATABASE)
-        self.target(TARGET)
+    def reset(self, workload):
+        """Gives every system the same tables, without dead rows."""
+        for each in (self.source, self.target):
+            each(EMPTY)
+        self.workload = workload(self)
+        self.workload.create()
+        self.source("vacuum analyze")
 
     def copy_with(self, kind):
+        workload = self.workload
         with contextlib.ExitStack() as cleanup:
             system = kind(self, cleanup)
-            self.measure_backlog("load", system, self.options.rows)
+            self.measure_backlog("load", system, workload.rows, workload.last_loaded)
             system.pause()
-            self.measure_backlog("changes", system, self.update_accounts())
-            if kind is not WeirSink:
+            self.measure_backlog("changes", system, workload.change(), workload.last_changed)
+            if workload.has_latency and kind is not WeirSink:
                 self.measure_commits(system)
 
     def snapshot(self):
@@ -245,24 +300,24 @@ class Bench(capture.Bench):
             for label, program in programs + programs[::-1]:
                 mover = System(self, cleanup).capture({})
                 mover.label, mover.program = label, os.path.abspath(program)
-                mover.start(TABLES, "never")
+                mover.start("pgbench_accounts", "never")
                 mover.wait_streaming()
                 mover.pause()
                 waiting.append(mover)
             count = self.update_accounts()
             for mover in waiting:
                 self.quiet()
-                mover.start(TABLES, "never")
+                mover.start("pgbench_accounts", "never")
                 seconds = mover.wait_records(ACCOUNTS, count)
                 self.keep_rows("cuts", mover.label, count, seconds, mover)
                 mover.pause()
 
     def run(self, part):
-        kinds = {"weir": Weir, "sink": WeirSink, "logical": Logical, "jdbc": Jdbc}
-        self.reset()
+        kind, workload = COPIES.get(part, (None, Accounts))
+        self.reset(workload)
         try:
-            if part in kinds:
-                self.copy_with(kinds[part])
+            if kind:
+                self.copy_with(kind)
             else:
                 getattr(self, part)()
         except systems.Unavailable as error:
@@ -270,16 +325,23 @@ class Bench(capture.Bench):
 
 
 def arguments():
-    parser = pipelines.parser_of(__doc__, "weir,sink,logical,jdbc,snapshot,cuts")
+    parser = pipelines.parser_of(__doc__, ",".join([*COPIES, "snapshot", "cuts"]))
     parser.set_defaults(repetitions=1, seconds=8)
     parser.add_argument("--rows", type=int, default=1_000_000)
     parser.add_argument("--changes", type=int, default=500_000)
+    parser.add_argument("--wide-rows", type=int, default=250_000, help="in all tables together")
+    parser.add_argument("--wide-changes", type=int, default=150_000)
     parser.add_argument("--baseline", metavar="PROGRAM", help="a Weir that writes no cuts")
     options = parser.parse_args()
     if options.quick:
         options.rows, options.changes, options.seconds = 5000, 5000, 1
+        options.wide_rows, options.wide_changes = 2000, 2000
     if options.changes > options.rows:
         parser.error("--changes must not exceed --rows")
+    if options.changes % capture.PER_TRANSACTION:
+        parser.error(f"--changes must be a multiple of {capture.PER_TRANSACTION}")
+    if unknown := set(options.only.split(",")) - {*COPIES, "snapshot", "cuts"}:
+        parser.error(f"unknown part: {', '.join(sorted(unknown))}")
     return options
 
 
@@ -293,7 +355,6 @@ def main():
     with (tempfile.TemporaryDirectory(prefix="sync.", dir=options.directory) as directory,
           Postgres(**settings) as source, Postgres(**settings) as target):
         bench = Bench(options, directory, source, target)
-        bench.prepare()
         for part in options.only.split(",") * options.repetitions:
             bench.run(part)
     pipelines.report(options, bench.rows, pipelines.table_of(bench.rows), "sync", MARKS)
