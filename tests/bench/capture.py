@@ -43,24 +43,6 @@ SETTINGS = {"fsync": "on", "shared_buffers": "512MB", "max_wal_size": "16GB",
             "checkpoint_timeout": "1h"}
 
 
-def wait_for_end(address, topic, is_reached, seconds):
-    """Polls the end of partition 0 with one client. A new client for each poll would take CPU time
-    from the measured system."""
-    consumer = confluent_kafka.Consumer({"bootstrap.servers": address, "group.id": "none",
-                                         "log_level": 0})
-    place = confluent_kafka.TopicPartition(topic, 0)
-
-    def end():
-        try:
-            return consumer.get_watermark_offsets(place, timeout=5, cached=False)[1]
-        except confluent_kafka.KafkaException:
-            return 0
-    try:
-        return machine.wait_until(lambda: is_reached(end()), seconds)
-    finally:
-        consumer.close()
-
-
 class Capture(movers.Weir):
     """`weir run` with one source of this database."""
 
@@ -97,7 +79,7 @@ class Capture(movers.Weir):
         """Ends the process; its directory stays."""
         self.process.terminate()
         self.process.wait(timeout=30)
-        machine.wait_until(lambda: not self.server.slot(self.slot)["active"], 30)
+        wait_for_idle(self.server, self.slot)
 
     def written(self):
         """Records in the topics whose transactions are committed."""
@@ -109,10 +91,13 @@ class Capture(movers.Weir):
         """Until so many are in the topic, markers of transactions apart."""
         def complete(end):
             if self.process.poll() is not None:
-                raise RuntimeError(f"it has ended: {self.said()}")
+                raise RuntimeError("it has ended")
             return end >= count and self.written() >= count
-        if not wait_for_end(self.address, topic, complete, seconds):
-            raise RuntimeError(f"only {self.written()} records came: {self.said()}")
+        try:
+            movers.wait_for_end(self.address, topic, complete, seconds)
+        except RuntimeError as error:
+            error.add_note(self.said())
+            raise
         return time.monotonic() - self.begun
 
     def wait_next(self, topic, offset, seconds=30):
@@ -155,8 +140,7 @@ class Debezium(movers.Connect):
 
     def start(self, table, snapshot):
         self.used, self.begun = super().cpu(), time.monotonic()
-        if self.ask("/connectors/pg") is not None:
-            self.ask("/connectors/pg/resume", {})
+        if self.resume("pg"):
             return
         access = {key.replace(".", "_"): value
                   for key, value in debezium_access(self.server, DATABASE).items()}
@@ -175,12 +159,11 @@ class Debezium(movers.Connect):
             raise RuntimeError("Debezium does not stream")
 
     def pause(self):
-        self.ask("/connectors/pg/stop", {})
-        machine.wait_until(lambda: not self.server.slot(self.slot)["active"], 60)
+        self.halt("pg", "stop")
+        wait_for_idle(self.server, self.slot)
 
     def wait_records(self, topic, count, seconds=600):
-        if not wait_for_end(self.address, topic, lambda end: end >= count, seconds):
-            raise RuntimeError(f"only {movers.end_of(self.address, topic)} records came")
+        movers.wait_for_end(self.address, topic, lambda end: end >= count, seconds)
         return time.monotonic() - self.begun
 
     def cpu(self):
@@ -193,8 +176,13 @@ class Debezium(movers.Connect):
         drop_slot(self.server, self.slot)
 
 
+def wait_for_idle(server, slot):
+    machine.require(lambda: not (server.slot(slot) or {}).get("active"), 60,
+                    f"the slot {slot} is idle")
+
+
 def drop_slot(server, slot):
-    machine.wait_until(lambda: not (server.slot(slot) or {}).get("active"), 30)
+    wait_for_idle(server, slot)
     if server.slot(slot):
         server.sql(f"select pg_drop_replication_slot('{slot}')")
     server.sql(f"drop publication if exists {slot}", DATABASE)
@@ -270,6 +258,7 @@ class Bench:
         mover.start("pgbench_accounts", "never")
         mover.wait_streaming()
         mover.pause()
+        paused = self.server.slot(mover.slot)
         own = f"r_{mover.slot}"
         self.server.sql(f"select pg_create_logical_replication_slot('{own}', 'pgoutput')",
                         DATABASE)
@@ -287,6 +276,8 @@ class Bench:
         self.keep_rows("drain", "pg_recvlogical to /dev/null", count, time.monotonic() - begin)
         self.server.sql(f"select pg_drop_replication_slot('{own}')")
         self.quiet()
+        if self.server.slot(mover.slot) != paused:
+            raise RuntimeError(f"{mover.label} has used its slot while it was paused")
         mover.start("pgbench_accounts", "never")
         self.keep_rows("drain", mover.label, count, mover.wait_records(ACCOUNTS, count), mover)
 
@@ -331,8 +322,7 @@ class Bench:
                 "bootstrap.servers": mover.address, "group.id": "none", "log_level": 0,
                 "isolation.level": "read_committed", "fetch.wait.max.ms": 100,
                 "topic.metadata.refresh.interval.ms": 100})
-            if not machine.wait_until(lambda: movers.end_of(mover.address, topic) > 0, 30):
-                raise RuntimeError(f"{mover.label}: nothing came")
+            movers.wait_for_end(mover.address, topic, bool, 30)
             consumer.assign([confluent_kafka.TopicPartition(topic, 0, confluent_kafka.OFFSET_END)])
             warm, end = time.monotonic() + 2, time.monotonic() + 2 + self.options.seconds
             cpu = None

@@ -162,13 +162,21 @@ def memory(name):
     return int(search_file("/proc/meminfo", rf"^{name}:\s+(\d+)", "0")) * 1024
 
 
-def wait_until(condition, seconds):
-    deadline = time.monotonic() + seconds
+def wait_until(condition, seconds, pause_s=0.01):
+    """A poll takes CPU time from the measured system, so the pause grows to a hundredth of the
+    time waited. That is also the largest error of a time measured with it."""
+    begin = time.monotonic()
     while not condition():
-        if time.monotonic() > deadline:
+        waited = time.monotonic() - begin
+        if waited > seconds:
             return False
-        time.sleep(0.01)
+        time.sleep(max(pause_s, waited / 100))
     return True
+
+
+def require(condition, seconds, what, pause_s=0.01):
+    if not wait_until(condition, seconds, pause_s):
+        raise AssertionError(f"not within {seconds} s: {what}")
 
 
 def first_line(command):

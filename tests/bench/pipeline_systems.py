@@ -1,10 +1,12 @@
 """The systems that move data in and out of topics, each a process that is started with a job and
 watched until the job is done: Weir, syslog-ng, Kafka Connect's file connectors."""
+import contextlib
 import json
 import os
 import shutil
 import signal
 import subprocess
+import urllib.error
 import urllib.request
 
 import confluent_kafka
@@ -171,24 +173,57 @@ class Connect(Mover):
         home = run_tool("tests/peers/kafka.sh")
         self.launch([os.path.join(home, "bin/connect-distributed.sh"), file],
                     env={**os.environ, "KAFKA_HEAP_OPTS": heap})
-        if not machine.wait_until(lambda: self.ask("/connectors") is not None, 120):
+        if not machine.wait_until(lambda: self.find("/connectors") is not None, 120):
             raise RuntimeError("the worker of Connect does not start")
 
-    def ask(self, path, body=None):
+    def request(self, method, path, body=None):
+        """Raises OSError, with Connect's message if it has rejected the request."""
         request = urllib.request.Request(
             f"http://127.0.0.1:{self.port}{path}", json.dumps(body).encode() if body else None,
-            {"Content-Type": "application/json"}, method="GET" if body is None else "PUT")
+            {"Content-Type": "application/json"}, method=method)
         try:
             with urllib.request.urlopen(request, timeout=30) as answer:
                 return json.loads(answer.read() or "{}")
-        except OSError:
-            return None
+        except urllib.error.HTTPError as error:
+            raise OSError(f"{method} {path}: {error.code} {error.read().decode()}") from None
+
+    def find(self, path):
+        """None if the resource does not exist yet, or if the worker does not respond yet."""
+        with contextlib.suppress(OSError):
+            return self.request("GET", path)
+        return None
 
     def configure(self, name, **settings):
+        """Retries, because a worker rejects requests while it starts or rebalances."""
         body = {key.replace("_", "."): value for key, value in settings.items()}
-        if not machine.wait_until(
-                lambda: self.ask(f"/connectors/{name}/config", body) is not None, 60):
-            raise RuntimeError(f"Connect does not take {name}")
+        errors = []
+
+        def is_accepted():
+            try:
+                return self.request("PUT", f"/connectors/{name}/config", body)
+            except OSError as error:
+                errors.append(error)
+                return False
+        if not machine.wait_until(is_accepted, 60):
+            raise RuntimeError(f"Connect rejects the connector {name}: {errors[-1]}")
+
+    def halt(self, name, verb):
+        """Pauses or stops a connector, and waits until it and its tasks report that state."""
+        state = {"pause": "PAUSED", "stop": "STOPPED"}[verb]
+
+        def has_state():
+            status = self.request("GET", f"/connectors/{name}/status")
+            return all(each["state"] == state for each in [status["connector"], *status["tasks"]])
+        self.request("PUT", f"/connectors/{name}/{verb}")
+        if not machine.wait_until(has_state, 60):
+            raise RuntimeError(f"the connector {name} is not {state}: {self.last_words()}")
+
+    def resume(self, name):
+        """Returns False if there is no such connector."""
+        if name not in self.request("GET", "/connectors"):
+            return False
+        self.request("PUT", f"/connectors/{name}/resume")
+        return True
 
     def tail(self, path, topic):
         self.configure("tail", connector_class="org.apache.kafka.connect.file."
@@ -201,8 +236,7 @@ class Connect(Mover):
                        "FileStreamSinkConnector", file=path, topics=topic)
 
     def last_words(self):
-        states = {each: self.ask(f"/connectors/{each}/status") for each in self.ask("/connectors")
-                  or []}
+        states = self.find("/connectors?expand=status")
         return f"{json.dumps(states)[:3000]}\n{super().last_words()}"
 
     def pids(self):
@@ -218,24 +252,33 @@ class Connect(Mover):
         return max(peak_mib(pid) for pid in self.pids())
 
 
-def end_of(address, topic):
-    """The next offset of partition 0; markers of transactions count, too."""
+def wait_for_end(address, topic, is_reached, seconds):
+    """Polls the next offset of partition 0 until is_reached(offset), and returns that offset.
+    Transaction markers count too. One client serves all polls, because a new client for each
+    would take CPU time from the measured system."""
     consumer = confluent_kafka.Consumer({"bootstrap.servers": address, "group.id": "none",
-                                         "log_level": 0})
-    try:
-        place = confluent_kafka.TopicPartition(topic, 0)
-        return consumer.get_watermark_offsets(place, timeout=10, cached=False)[1]
-    except confluent_kafka.KafkaException:
-        return 0
-    finally:
-        consumer.close()
+                                         "log_level": 0, "reconnect.backoff.ms": 10,
+                                         "reconnect.backoff.max.ms": 50})
+    place, end = confluent_kafka.TopicPartition(topic, 0), 0
+
+    def poll():
+        nonlocal end
+        with contextlib.suppress(confluent_kafka.KafkaException):  # the topic may not exist yet
+            end = consumer.get_watermark_offsets(place, timeout=5, cached=False)[1]
+        return is_reached(end)
+
+    with contextlib.closing(consumer):
+        if not machine.wait_until(poll, seconds):
+            raise RuntimeError(f"{topic} has only {end} records after {seconds} s")
+    return end
 
 
 def last_line(address, topic, end):
     """The last record before `end` that a read_committed consumer sees, or nothing."""
     consumer = confluent_kafka.Consumer({
         "bootstrap.servers": address, "group.id": "none", "log_level": 0,
-        "isolation.level": "read_committed", "enable.partition.eof": True})
+        "isolation.level": "read_committed", "enable.partition.eof": True,
+        "fetch.wait.max.ms": 10})
     try:
         consumer.assign([confluent_kafka.TopicPartition(topic, 0, max(0, end - 3))])
         last = None

@@ -126,12 +126,10 @@ class Bench:
             used = mover.cpu()
         mover.tail(path, topic)
 
-        def complete():
-            end = movers.end_of(mover.address, topic)
+        def complete(end):
             return end >= count and (movers.last_line(mover.address, topic, end)
                                      or b"").startswith(last)
-        if not machine.wait_until(complete, 600):
-            raise RuntimeError(f"{mover.label}: the last line did not come")
+        movers.wait_for_end(mover.address, topic, complete, 600)
         seconds = time.monotonic() - begin
         cpu = mover.cpu() - (used or 0.0)
         gib = count * LINE / 2**30
@@ -178,8 +176,7 @@ class Bench:
                 "bootstrap.servers": mover.address, "group.id": "none", "log_level": 0,
                 "isolation.level": "read_committed", "fetch.wait.max.ms": 100,
                 "topic.metadata.refresh.interval.ms": 100})
-            if not machine.wait_until(lambda: movers.end_of(mover.address, "live") > 0, 30):
-                raise RuntimeError(f"{mover.label}: nothing came")
+            movers.wait_for_end(mover.address, "live", bool, 30)
             consumer.assign([confluent_kafka.TopicPartition("live", 0,
                                                             confluent_kafka.OFFSET_END)])
             warm, end = time.monotonic() + 2, time.monotonic() + 2 + self.options.seconds

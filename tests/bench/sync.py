@@ -135,7 +135,7 @@ class Logical(System):
         wait_for(lambda: not self.target("select from pg_subscription_rel where srsubstate <> 'r'"),
                  60, "all tables are ready")
         self.target("alter subscription native disable")
-        wait_for(lambda: not self.bench.server.slot("native")["active"], 60, "an idle slot")
+        capture.wait_for_idle(self.bench.server, "native")
 
 
 class Jdbc(System):
@@ -159,7 +159,7 @@ class Jdbc(System):
         self.configure("warm", "warm")
         bench.wait(self, lambda: self.target(
             f"select from warm where aid = {min(bench.options.rows, 100_000)}"))
-        self.set_state("warm", "stop", "STOPPED")
+        self.process.halt("warm", "stop")
         self.target("drop table warm")
 
     def configure(self, name, table):
@@ -174,25 +174,16 @@ class Jdbc(System):
             consumer_override_max_partition_fetch_bytes=str(16 << 20),
             key_converter=capture.Debezium.JSON, value_converter=capture.Debezium.JSON)
 
-    def set_state(self, name, verb, state):
-        def has_state():
-            status = self.process.ask(f"/connectors/{name}/status")
-            return all(each["state"] == state for each in [status["connector"], *status["tasks"]])
-        self.process.ask(f"/connectors/{name}/{verb}", {})
-        self.bench.wait(self, has_state)
-
     def fill(self, records):
         self.records += records
         self.source.wait_records(ACCOUNTS, self.records)
 
     def resume(self):
-        if self.process.ask("/connectors/copy"):
-            self.process.ask("/connectors/copy/resume", {})
-        else:
+        if not self.process.resume("copy"):
             self.configure("copy", "${source.table}")
 
     def pause(self):
-        self.set_state("copy", "pause", "PAUSED")
+        self.process.halt("copy", "pause")
 
 
 COPIES = {"weir": (Weir, Accounts), "sink": (WeirSink, Accounts), "logical": (Logical, Accounts),
@@ -212,7 +203,7 @@ class Bench(capture.Bench):
 
     def wait(self, system, condition):
         try:
-            wait_for(condition, 60 if self.options.quick else 300, system.label)
+            machine.require(condition, 60 if self.options.quick else 300, system.label)
         except AssertionError as error:
             error.add_note(system.process.last_words() if system.process else "")
             raise
