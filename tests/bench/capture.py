@@ -29,18 +29,20 @@ import systems
 sys.path.append(os.path.join(systems.ROOT, "tests/integration"))
 # pylint: disable=wrong-import-position
 from postgres_capture import debezium_access, source  # noqa: E402
-from postgres_server import BIN, PASSWORD, Postgres, as_server  # noqa: E402
+from postgres_server import BIN, Postgres  # noqa: E402
 
 BEGIN, END = "<!-- capture: begin -->", "<!-- capture: end -->"
 WRITTEN = "kafka_connect_source_task_source_record_write_total"
 PER_TRANSACTION = 1000
+WARM_UP = 200_000  # changes
+RECVLOGICAL = "pg_recvlogical to /dev/null"
 RATE = 500  # changes a second
 DATABASE = "bench"
 ACCOUNTS = "b.public.pgbench_accounts"
 LIVE = "b.public.live"
-# As a server that is in use: each commit is on the disk.
+# Each commit is synced, as in production. Autovacuum would disturb whichever system runs just then.
 SETTINGS = {"fsync": "on", "shared_buffers": "512MB", "max_wal_size": "16GB",
-            "checkpoint_timeout": "1h"}
+            "min_wal_size": "4GB", "checkpoint_timeout": "1h", "autovacuum": "off"}
 
 
 class Capture(movers.Weir):
@@ -127,47 +129,70 @@ class Capture(movers.Weir):
 
 
 class Debezium(movers.Connect):
-    """Its connector in a warm worker of Kafka Connect with Kafka's own heap, into Apache Kafka."""
+    """Its connector in a warm worker of Kafka Connect, into Apache Kafka."""
     label = "Debezium 3.7.0 on Kafka Connect"
     JSON = "org.apache.kafka.connect.json.JsonConverter"
+    # With its defaults, Debezium waits 500 ms for a batch and reads a snapshot with one thread.
+    TUNING = {"poll_interval_ms": "5", "max_batch_size": "8192", "max_queue_size": "32768",
+              "snapshot_max_threads": "2", **movers.Connect.LARGE_BATCHES}
 
     def __init__(self, directory, server):
         plugins = systems.run_tool("tests/peers/debezium.sh")
         self.kafka = pipelines.Kafka(os.path.dirname(directory))
-        super().__init__(directory, self.kafka.address, heap="-Xms256M -Xmx2G",
-                         plugin_path=plugins)
-        self.server, self.slot, self.begun = server, f"w_{os.path.basename(directory)}", 0.0
+        try:
+            super().__init__(directory, self.kafka.address, heap="-Xms2G -Xmx2G",
+                             plugin_path=plugins, plugin_discovery="service_load")
+        except BaseException:
+            self.kafka.stop()
+            raise
+        self.server, self.slot = server, f"w_{os.path.basename(directory)}"
+        self.name, self.used = "b", 0.0  # the connector's name is also its topic prefix
+
+    def warm_up(self, update_accounts):
+        """Another connector captures some updates, so that the JVMs compile their code."""
+        name, self.name = self.name, "warm"
+        self.start("pgbench_accounts", "never")
+        self.wait_streaming()
+        self.wait_records("warm.public.pgbench_accounts", update_accounts())
+        self.pause()
+        drop_slot(self.server, self.slot)
+        self.name = name
 
     def start(self, table, snapshot):
-        self.used, self.begun = super().cpu(), time.monotonic()
-        if self.resume("pg"):
+        if self.resume(self.name):
             return
         access = {key.replace(".", "_"): value
                   for key, value in debezium_access(self.server, DATABASE).items()}
-        self.configure("pg", **access, topic_prefix="b", slot_name=self.slot,
+        self.configure(self.name, **access, topic_prefix=self.name, slot_name=self.slot,
                        connector_class="io.debezium.connector.postgresql.PostgresConnector",
                        publication_name=self.slot, table_include_list=f"public\\.{table}",
                        publication_autocreate_mode="filtered", plugin_name="pgoutput",
                        snapshot_mode={"never": "no_data"}.get(snapshot, snapshot),
                        key_converter=self.JSON, value_converter=self.JSON,
                        key_converter_schemas_enable="false",
-                       value_converter_schemas_enable="false")
+                       value_converter_schemas_enable="false", **self.TUNING)
 
     def wait_streaming(self):
-        if not machine.wait_until(
-                lambda: (self.server.slot(self.slot) or {}).get("active"), 120):
-            raise RuntimeError("Debezium does not stream")
+        """A slot is also active while it is created, but then its sender is not streaming."""
+        senders = f"""select from pg_stat_replication join pg_replication_slots on pid = active_pid
+            where slot_name = '{self.slot}' and state = 'streaming'"""
+        if not machine.wait_until(lambda: self.server.sql(senders), 120, 0.1):
+            raise RuntimeError(f"Debezium does not stream: {self.last_words()}")
 
     def pause(self):
-        self.halt("pg", "stop")
+        self.halt(self.name, "stop")
         wait_for_idle(self.server, self.slot)
 
     def wait_records(self, topic, count, seconds=600):
+        """A connector takes seconds to start, so time and CPU count from its first record. The
+        records that are in the topic by then are free."""
+        movers.wait_for_end(self.address, topic, bool, 120)
+        self.used, begin = super().cpu(), time.monotonic()
         movers.wait_for_end(self.address, topic, lambda end: end >= count, seconds)
-        return time.monotonic() - self.begun
+        return time.monotonic() - begin
 
     def cpu(self):
-        """Since its job began; the broker is another process and not in it."""
+        """Without the broker, which is another process."""
         return super().cpu() - self.used
 
     def stop(self):
@@ -207,10 +232,11 @@ class Bench:
         self.create_accounts()
 
     def create_accounts(self):
-        self.server.sql(f"""create table pgbench_accounts(aid int primary key, bid int,
-            abalance int, filler char(84));
+        self.server.sql(f"""drop table if exists pgbench_accounts, live;
+            create table pgbench_accounts(aid int, bid int, abalance int, filler char(84));
             insert into pgbench_accounts select g, g / 100000 + 1, 0, ''
             from generate_series(1, {self.options.rows}) g;
+            alter table pgbench_accounts add primary key (aid);
             create table live(id int primary key, stamp bigint)""", DATABASE)
         self.server.sql("vacuum analyze pgbench_accounts", DATABASE)
         # Its slots count, and its WAL.
@@ -229,8 +255,19 @@ class Bench:
         self.with_mover(work, Capture(self.fresh(), self.server, delivery))
 
     def with_debezium(self, work):
+        def warm_work(mover):
+            mover.warm_up(lambda: self.update_accounts(min(self.options.changes, WARM_UP)))
+            self.create_accounts()
+            work(mover)
         if self.options.debezium:
-            self.with_mover(work, Debezium(self.fresh(), self.server))
+            self.with_mover(warm_work, Debezium(self.fresh(), self.server))
+
+    def alternate(self, *measurements):
+        """Every system gets new tables, without the dead rows of the previous one."""
+        for repetition in range(self.options.repetitions):
+            for measure in machine.in_turn(measurements, repetition):
+                self.create_accounts()
+                measure()
 
     def with_mover(self, work, mover):
         try:
@@ -239,13 +276,11 @@ class Bench:
             mover.stop()
 
     def drain(self):
-        for _ in range(self.options.repetitions):
-            for delivery in ("exactly_once", "at_least_once"):
-                self.with_capture(self.measure_drain, delivery)
-            self.with_debezium(self.measure_drain)
+        self.alternate(lambda: self.with_capture(self.measure_drain), self.measure_recvlogical,
+                       lambda: self.with_debezium(self.measure_drain))
 
-    def update_accounts(self):
-        count = self.options.changes // PER_TRANSACTION * PER_TRANSACTION
+    def update_accounts(self, count=None):
+        count = (count or self.options.changes) // PER_TRANSACTION * PER_TRANSACTION
         self.server.sql(f"""do $$ begin for k in 0..{count // PER_TRANSACTION - 1} loop
             update pgbench_accounts set abalance = abalance + 1 where aid between
             k * {PER_TRANSACTION} % {self.options.rows} + 1 and
@@ -254,49 +289,44 @@ class Bench:
         return count
 
     def measure_drain(self, mover):
-        """The same backlog, waiting in a slot for each."""
+        """The backlog waits in the slot of a paused system."""
         mover.start("pgbench_accounts", "never")
         mover.wait_streaming()
         mover.pause()
         paused = self.server.slot(mover.slot)
-        own = f"r_{mover.slot}"
-        self.server.sql(f"select pg_create_logical_replication_slot('{own}', 'pgoutput')",
-                        DATABASE)
         count = self.update_accounts()
-        end = self.server.value("select pg_current_wal_flush_lsn()")
-        self.quiet()
-        begin = time.monotonic()
-        done = subprocess.run(
-            [os.path.join(BIN, "pg_recvlogical"), "-d", DATABASE, "-h", "127.0.0.1", "-p",
-             str(self.server.port), "-U", "postgres", "-S", own, "--start", "-f", "/dev/null",
-             "-E", end, "-o", "proto_version=1", "-o", f"publication_names={mover.slot}"],
-            env={**os.environ, "PGPASSWORD": PASSWORD}, timeout=600, check=False)
-        if done.returncode != 0:
-            raise RuntimeError("pg_recvlogical has failed")
-        self.keep_rows("drain", "pg_recvlogical to /dev/null", count, time.monotonic() - begin)
-        self.server.sql(f"select pg_drop_replication_slot('{own}')")
         self.quiet()
         if self.server.slot(mover.slot) != paused:
             raise RuntimeError(f"{mover.label} has used its slot while it was paused")
         mover.start("pgbench_accounts", "never")
         self.keep_rows("drain", mover.label, count, mover.wait_records(ACCOUNTS, count), mover)
 
-    def snapshot(self):
-        for _ in range(self.options.repetitions):
-            self.measure_copy()
-            self.with_capture(self.measure_snapshot)
-            self.with_debezium(self.measure_snapshot)
+    def measure_recvlogical(self):
+        self.server.sql("create publication plain for table pgbench_accounts", DATABASE)
+        self.server.sql("select pg_create_logical_replication_slot('plain', 'pgoutput')", DATABASE)
+        count = self.update_accounts()
+        end = self.server.value("select pg_current_wal_flush_lsn()")
+        seconds = self.time_client("pg_recvlogical", "-S", "plain", "--start", "-f", os.devnull,
+                                   "-E", end, "-o", "proto_version=1", "-o",
+                                   "publication_names=plain")
+        self.keep_rows("drain", RECVLOGICAL, count, seconds)
+        drop_slot(self.server, "plain")
 
-    def measure_copy(self):
+    def time_client(self, program, *arguments):
+        """It connects by TCP, as Weir does."""
         self.quiet()
         begin = time.monotonic()
-        with open(os.devnull, "wb") as nowhere:
-            subprocess.run(as_server(
-                os.path.join(BIN, "psql"), "-X", "-h", self.server.directory, "-p",
-                str(self.server.port), "-U", "postgres", "-d", DATABASE, "-c",
-                "copy pgbench_accounts to stdout"), stdout=nowhere, check=True, cwd="/")
-        self.keep_rows("snapshot", "COPY TO STDOUT", self.options.rows,
-                       time.monotonic() - begin)
+        subprocess.run([os.path.join(BIN, program), "-d", self.server.dsn(DATABASE), *arguments],
+                       stdout=subprocess.DEVNULL, check=True)
+        return time.monotonic() - begin
+
+    def snapshot(self):
+        self.alternate(self.measure_copy, lambda: self.with_capture(self.measure_snapshot),
+                       lambda: self.with_debezium(self.measure_snapshot))
+
+    def measure_copy(self):
+        seconds = self.time_client("psql", "-X", "-c", "copy pgbench_accounts to stdout")
+        self.keep_rows("snapshot", "COPY TO STDOUT", self.options.rows, seconds)
 
     def measure_snapshot(self, mover):
         self.quiet()
@@ -305,10 +335,9 @@ class Bench:
         self.keep_rows("snapshot", mover.label, self.options.rows, seconds, mover)
 
     def latency(self):
-        for _ in range(self.options.repetitions):
-            for delivery in ("exactly_once", "at_least_once"):
-                self.with_capture(self.measure_latency, delivery)
-            self.with_debezium(self.measure_latency)
+        self.alternate(lambda: self.with_capture(self.measure_latency),
+                       lambda: self.with_capture(self.measure_latency, "at_least_once"),
+                       lambda: self.with_debezium(self.measure_latency))
 
     def measure_latency(self, mover, topic=LIVE):
         mover.start("live", "never")

@@ -179,6 +179,11 @@ def require(condition, seconds, what, pause_s=0.01):
         raise AssertionError(f"not within {seconds} s: {what}")
 
 
+def in_turn(systems, repetition):
+    """Every other repetition is in reverse order, so that no system is always first."""
+    return list(systems)[::-1 if repetition % 2 else 1]
+
+
 def first_line(command):
     try:
         done = subprocess.run(command, capture_output=True, text=True, timeout=60, check=False)

@@ -141,9 +141,10 @@ class SyslogNg(Mover):
     def tail(self, path, topic):
         configuration = self.write("syslog-ng.conf", f"""@version: 3.38
 options {{ stats-freq(0); }};
-source s {{ file("{path}" flags(no-parse) follow-freq(1) log-fetch-limit(1000)
+source s {{ file("{path}" flags(no-parse) follow-freq(0.01) log-fetch-limit(1000)
                  log-iw-size(100000) read-old-records(yes)); }};
 destination d {{ kafka-c(bootstrap-servers("{self.address}") topic("{topic}") message("$MSG")
+                         config("linger.ms" => "20")
                          workers(1) flush-timeout-on-shutdown(60000)); }};
 log {{ source(s); destination(d); flags(flow-control); }};
 """)
@@ -156,17 +157,19 @@ class Connect(Mover):
     """A distributed worker of Kafka Connect 4.3.1, warm: it runs before its job is given to it."""
     label = "Kafka Connect FileStream"
     STRINGS = "org.apache.kafka.connect.storage.StringConverter"
+    LARGE_BATCHES = {"producer_override_batch_size": "1000000"}  # as Weir's; the default is 16 KiB
 
     def __init__(self, directory, bootstrap, heap="-Xmx512M", **more):
         super().__init__(directory)
         self.address, self.port = bootstrap, free_port()
+        group = f"connect-{self.port}"  # no worker inherits the connectors of an earlier one
         settings = {
-            "bootstrap.servers": bootstrap, "group.id": "connect",
+            "bootstrap.servers": bootstrap, "group.id": group,
             "listeners": f"http://127.0.0.1:{self.port}",
             "key.converter": self.STRINGS, "value.converter": self.STRINGS,
-            "config.storage.topic": "connect-configs", "config.storage.replication.factor": "1",
-            "offset.storage.topic": "connect-offsets", "offset.storage.replication.factor": "1",
-            "status.storage.topic": "connect-status", "status.storage.replication.factor": "1",
+            "config.storage.topic": f"{group}-configs", "config.storage.replication.factor": "1",
+            "offset.storage.topic": f"{group}-offsets", "offset.storage.replication.factor": "1",
+            "status.storage.topic": f"{group}-status", "status.storage.replication.factor": "1",
             **{key.replace("_", "."): value for key, value in more.items()},
         }
         file = self.write("worker.properties", "".join(f"{k}={v}\n" for k, v in settings.items()))
@@ -226,8 +229,8 @@ class Connect(Mover):
         return True
 
     def tail(self, path, topic):
-        self.configure("tail", connector_class="org.apache.kafka.connect.file."
-                       "FileStreamSourceConnector", file=path, topic=topic)
+        self.configure(topic, connector_class="org.apache.kafka.connect.file."
+                       "FileStreamSourceConnector", file=path, topic=topic, **self.LARGE_BATCHES)
 
     def to_file(self, topic, path):
         # Not the name of Weir's sink: the two would be one consumer group, and only the first of

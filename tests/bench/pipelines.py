@@ -7,6 +7,7 @@ and topics to files and to an HTTP server. One command, one run, all numbers.
 """
 import argparse
 import contextlib
+import functools
 import json
 import os
 import shutil
@@ -17,6 +18,7 @@ import threading
 import time
 
 import confluent_kafka
+from confluent_kafka.admin import AdminClient, NewTopic
 
 import machine
 import pipeline_systems as movers
@@ -80,10 +82,11 @@ class Kafka:
     """A node of Apache Kafka for those who have no broker of their own."""
     def __init__(self, directory):
         systems.Kafka.install()
-        self.node = systems.Kafka(directory)
+        # By default, every new group waits three seconds, which would count against its client.
+        self.node = systems.Kafka(directory, {"group.initial.rebalance.delay.ms": 0})
         self.node.prepare()
         self.node.launch()
-        if not machine.wait_until(self.answers, 60):
+        if not machine.wait_until(self.answers, 60, 0.1):
             raise RuntimeError("Apache Kafka does not start")
         self.address = self.node.address
 
@@ -98,8 +101,11 @@ class Kafka:
         finally:
             admin.close()
 
+    def create(self, topic):
+        admin = AdminClient({"bootstrap.servers": self.address})
+        admin.create_topics([NewTopic(topic, 1, 1)])[topic].result()
+
     def stop(self):
-        self.node.stop()
         self.node.remove()
 
 
@@ -137,23 +143,42 @@ class Bench:
                   cpu_s_per_gib=round(cpu / gib, 2), peak_mib=mover.memory())
 
     def tail(self):
-        path = os.path.join(self.directory, "lines.log")
-        write_lines(path, self.options.lines)
-        for _ in range(self.options.repetitions):
-            for mode in ("exactly_once", "at_least_once"):
-                self.with_mover(lambda mode=mode: movers.Weir(self.fresh(), delivery=mode),
-                                lambda mover: self.measure_tail(mover, path, self.options.lines,
-                                                                "lines"))
-            self.with_kafka(lambda address: movers.Weir(self.fresh(), address),
-                            lambda mover: self.measure_tail(mover, path, self.options.lines,
-                                                            "lines"))
-            self.with_kafka(lambda address: movers.SyslogNg(self.fresh(), address),
-                            lambda mover: self.measure_tail(mover, path, self.options.lines,
-                                                            "lines"))
-            self.with_kafka(lambda address: movers.Connect(self.fresh(), address),
-                            lambda mover: self.measure_tail(mover, path, self.options.lines,
-                                                            "lines"))
+        """The systems without a broker share one Apache Kafka, which is warmed up first."""
+        path, count = os.path.join(self.directory, "lines.log"), self.options.lines
+        write_lines(path, count)
+        kafka = Kafka(self.directory)
+        makers = [lambda: movers.Weir(self.fresh()),
+                  lambda: movers.Weir(self.fresh(), delivery="at_least_once"),
+                  lambda: movers.Weir(self.fresh(), kafka.address),
+                  lambda: movers.SyslogNg(self.fresh(), kafka.address),
+                  lambda: self.warm_connect(kafka, path)]
+        try:
+            fill_topic(kafka.address, "warm", min(count, 1_000_000))
+            # Kafka creates its transaction log for the first transactional producer.
+            confluent_kafka.Producer({"bootstrap.servers": kafka.address, "log_level": 0,
+                                      "transactional.id": "warm"}).init_transactions(60)
+            for repetition in range(self.options.repetitions):
+                for number, make in enumerate(machine.in_turn(makers, repetition)):
+                    topic = f"lines-{repetition}-{number}"
+                    kafka.create(topic)
+                    self.with_mover(make, functools.partial(self.measure_tail, path=path,
+                                                            count=count, topic=topic))
+        finally:
+            kafka.stop()
         os.remove(path)
+
+    def warm_connect(self, kafka, path):
+        """A worker whose JVM has compiled the connector's code."""
+        worker = movers.Connect(self.fresh(), kafka.address)
+        topic, count = f"warm-{self.serial}", min(self.options.lines, 300_000)
+        try:
+            worker.tail(path, topic)
+            movers.wait_for_end(kafka.address, topic, lambda end: end >= count, 120)
+            worker.halt(topic, "stop")
+        except BaseException:
+            worker.stop()
+            raise
+        return worker
 
     def latency(self):
         """1,000 lines a second are appended with the time; a consumer says how old they are."""
@@ -249,10 +274,10 @@ class Bench:
         return time.monotonic()
 
     def to_file(self):
-        for _ in range(self.options.repetitions):
+        for repetition in range(self.options.repetitions):
             with self.warm_topic() as (address, count):
                 self.expected_bytes = count * (LINE - 40 + len('{"seq":,"text":""}') + 12 + 1)
-                for mover in (movers.Weir, movers.Connect):
+                for mover in machine.in_turn((movers.Weir, movers.Connect), repetition):
                     self.with_mover(
                         lambda mover=mover, address=address: mover(self.fresh(), address),
                         lambda mover, count=count: self.measure_file_sink(
@@ -282,13 +307,6 @@ class Bench:
             work(mover)
         finally:
             mover.stop()
-
-    def with_kafka(self, make, work):
-        kafka = Kafka(self.directory)
-        try:
-            self.with_mover(lambda: make(kafka.address), work)
-        finally:
-            kafka.stop()
 
 
 def append(path, stop):

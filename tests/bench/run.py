@@ -43,7 +43,7 @@ def arguments():
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--repetitions", type=int, default=5)
     parser.add_argument("--systems", type=names(systems.SYSTEMS), default=list(systems.SYSTEMS),
-                        help="in this order in each repetition: " + ",".join(systems.SYSTEMS))
+                        help="some of " + ",".join(systems.SYSTEMS))
     parser.add_argument("--only", type=names(groups), default=groups, metavar="GROUPS",
                         help="some of " + ",".join(groups))
     parser.add_argument("--quick", action="store_true", help="one repetition of very little")
@@ -90,7 +90,7 @@ def run_all(options, sizes, kbench, out):
     groups = [name for name in scenarios.Bench.GROUPS if name in options.only]
     try:
         for repetition in range(1, options.repetitions + 1):
-            for name in options.systems:
+            for name in machine.in_turn(options.systems, repetition - 1):
                 recorder.log(f"repetition {repetition} of {options.repetitions}: {name}")
                 try:
                     scenarios.Bench(kbench, systems.SYSTEMS[name], directory, repetition, sizes,

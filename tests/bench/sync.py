@@ -121,7 +121,7 @@ class Logical(System):
         bench.source(f"create publication native for table {', '.join(bench.workload.tables)}")
         cleanup.callback(capture.drop_slot, bench.server, "native")
         self.target(f"create subscription native connection '{bench.server.dsn(DATABASE)}' "
-                    "publication native with (enabled = false)")
+                    "publication native with (enabled = false, binary = true)")
         cleanup.callback(self.target, "drop subscription native")
 
     def resume(self):
@@ -271,6 +271,7 @@ class Bench(capture.Bench):
             system = kind(self, cleanup)
             self.measure_backlog("load", system, workload.rows, workload.last_loaded)
             system.pause()
+            self.target(f"vacuum analyze {', '.join(set(workload.tables) - {'live'})}")
             self.measure_backlog("changes", system, workload.change(), workload.last_changed)
             if workload.has_latency and kind is not WeirSink:
                 self.measure_commits(system)
@@ -346,8 +347,9 @@ def main():
     with (tempfile.TemporaryDirectory(prefix="sync.", dir=options.directory) as directory,
           Postgres(**settings) as source, Postgres(**settings) as target):
         bench = Bench(options, directory, source, target)
-        for part in options.only.split(",") * options.repetitions:
-            bench.run(part)
+        for repetition in range(options.repetitions):
+            for part in machine.in_turn(options.only.split(","), repetition):
+                bench.run(part)
     pipelines.report(options, bench.rows, pipelines.table_of(bench.rows), "sync", MARKS)
 
 

@@ -17,7 +17,7 @@ import machine
 import pipelines
 from confluent_kafka.admin import AdminClient, NewTopic
 from kafka_node import install
-from node import Node, wait_for
+from node import Node
 from pipeline_process import Pipeline, weir
 
 BEGIN, END = "<!-- transforms: begin -->", "<!-- transforms: end -->"
@@ -56,7 +56,8 @@ def run_weir(node, name):
 def run_streams(node, name, program="Errors"):
     kafka, classes = subprocess.check_output(
         [f"{HERE}/../peers/java_classes.sh", "streams", f"{HERE}/streams"], text=True).splitlines()
-    with subprocess.Popen(["java", "-Xmx1g", f"-Djava.io.tmpdir={node.directory}", "-cp",
+    with subprocess.Popen(["java", "-Xms1g", "-Xmx1g", "-XX:+UseParallelGC",
+                           f"-Djava.io.tmpdir={node.directory}", "-cp",
                            f"{classes}:{kafka}/libs/*", program, node.address, name]) as java:
         try:
             yield java.pid
@@ -78,7 +79,7 @@ def measure(node, start, name, count):
             seen.setdefault(done, (time.monotonic(), machine.process_cpu(pid)))
             return done == count
 
-        wait_for(is_done, 600, f"{name} has read everything")
+        machine.require(is_done, 600, f"{name} has read everything", 0.025)
         peak = int(machine.search_file(f"/proc/{pid}/status", r"^VmHWM:\s+(\d+)")) / 1024
     group.close()
     warm = max(each for each in seen if each <= count / 5)
@@ -102,7 +103,7 @@ def main():
     with Node() as node:
         fill(node, options.records)
         for repetition in range(options.repetitions):
-            for name, start in systems.items():
+            for name, start in machine.in_turn(systems.items(), repetition):
                 (rate, cpu, peak), digest = measure(node, start, f"{start.__name__}{repetition}",
                                                     options.records)
                 rows.append({"work": "transform", "system": name, "records_per_s": round(rate),

@@ -135,14 +135,17 @@ class Bench(capture.Bench):
             samples.append(Sample(0, 0, time.monotonic(), machine.process_cpu(pid)))
 
             def sample():
-                read = count_read() if count_read else group.committed([source], 30)[0].offset
+                read = samples[-1].offset
+                if read < count:
+                    read = count_read() if count_read else group.committed([source], 30)[0].offset
                 seen = min(max(read, 0), count), group.get_watermark_offsets(result, 30)[1]
                 if seen != samples[-1][:2]:
                     samples.append(Sample(*seen, time.monotonic(), machine.process_cpu(pid)))
                 sizes.append(anonymous_mib(pid))
                 return seen[0] == count
 
-            wait_for(sample, self.options.timeout, f"{name} has read everything")
+            # More frequent requests for Weir's metrics would take a fifth of its CPU time.
+            machine.require(sample, self.options.timeout, f"{name} has read everything", 0.05)
             with repeating(sample):
                 output.wait_for(expected, self.options.timeout)
         warm = min((each for each in samples if each.offset < count * 2 / 3),
@@ -162,14 +165,16 @@ class Bench(capture.Bench):
         with Node() as node:
             transforms.create(node, topic, 1)
             produce(node, topic, getattr(view_loads, topic)(count, expected))
-            for name in names:
-                warm_up = parts[:1] if name == "flink" and not self.options.quick else []
-                with skipping(name), getattr(view_systems, name)(node, self.options) as start:
-                    for index, part in enumerate(warm_up + parts):
-                        figures = self.measure(node, start, QUERIES[part], f"{name}_{part}_{index}",
-                                               count, expected[part])
-                        if index >= len(warm_up):
-                            self.keep(part, LABELS[name], **figures)
+            for repetition in range(self.options.repetitions):
+                for name in machine.in_turn(names, repetition):
+                    warm_up = parts[:1] if name == "flink" and not self.options.quick else []
+                    with skipping(name), getattr(view_systems, name)(node, self.options) as start:
+                        for index, part in enumerate(warm_up + parts):
+                            output = f"{name}_{part}_{repetition}_{index}"
+                            figures = self.measure(node, start, QUERIES[part], output, count,
+                                                   expected[part])
+                            if index >= len(warm_up):
+                                self.keep(part, LABELS[name], **figures)
 
     def latency(self):
         needs_postgres()
@@ -233,7 +238,7 @@ class Bench(capture.Bench):
     def run(self):
         self.compare("clicks", self.options.clicks, "streams")
         self.compare("events", self.options.events, "flink")
-        for part in self.options.parts:
+        for part in self.options.parts * self.options.repetitions:
             if part not in QUERIES and "weir" in self.options.only:
                 with skipping(part):
                     getattr(self, part)()
@@ -271,8 +276,7 @@ def main():
     os.makedirs(options.directory, exist_ok=True)
     with tempfile.TemporaryDirectory(prefix="views.", dir=options.directory) as directory:
         bench = Bench(options, directory, None)
-        for _ in range(options.repetitions):
-            bench.run()
+        bench.run()
     pipelines.report(options, bench.rows, pipelines.table_of(bench.rows), "views", MARKS)
 
 

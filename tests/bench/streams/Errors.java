@@ -1,5 +1,8 @@
 // The statement of transforms.py as a Kafka Streams program: exactly once, one thread, Jackson.
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.ObjectWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -9,20 +12,31 @@ import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsBuilder;
 
 final class Errors {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    // Typed objects are faster than a tree, because Jackson skips the members that they lack.
+    static final class Response {
+        public double ms;
+    }
+
+    static final class Log {
+        public long id;
+        public String host, level, msg;
+        public int status;
+        public Response resp;
+    }
+
+    record Result(long id, String host, String message, int status, double secs) {}
+
+    private static final ObjectMapper JSON =
+        new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+    private static final ObjectReader READER = JSON.readerFor(Log.class);
+    private static final ObjectWriter WRITER = JSON.writerFor(Result.class);
 
     private static List<byte[]> select(byte[] value) {
         try {
-            var in = JSON.readTree(value);
-            if (!in.path("level").asText().equals("error") || in.path("status").asInt() < 500)
-                return List.of();
-            var out = JSON.createObjectNode();
-            out.set("id", in.get("id"));
-            out.set("host", in.get("host"));
-            out.set("message", in.get("msg"));
-            out.set("status", in.get("status"));
-            out.put("secs", in.path("resp").path("ms").asDouble() / 1000);
-            return List.of(JSON.writeValueAsBytes(out));
+            Log in = READER.readValue(value);
+            if (!"error".equals(in.level) || in.status < 500) return List.of();
+            var out = new Result(in.id, in.host, in.msg, in.status, in.resp.ms / 1000);
+            return List.of(WRITER.writeValueAsBytes(out));
         } catch (IOException error) {
             throw new UncheckedIOException(error);
         }
