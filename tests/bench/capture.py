@@ -173,10 +173,11 @@ class Debezium(movers.Connect):
                        value_converter_schemas_enable="false", **self.TUNING)
 
     def wait_streaming(self):
-        """A slot is also active while it is created, but then its sender is not streaming."""
-        senders = f"""select from pg_stat_replication join pg_replication_slots on pid = active_pid
-            where slot_name = '{self.slot}' and state = 'streaming'"""
-        if not machine.wait_until(lambda: self.server.sql(senders), 120, 0.1):
+        """A slot is also active while it is created, but its sender has another state then."""
+        senders = f"""select pid from pg_stat_replication, pg_replication_slots
+            where pid = active_pid and slot_name = '{self.slot}'
+            and state in ('catchup', 'streaming')"""
+        if not machine.wait_until(lambda: self.server.sql(senders), 60, 0.1):
             raise RuntimeError(f"Debezium does not stream: {self.last_words()}")
 
     def pause(self):
