@@ -56,7 +56,9 @@ weir_bench_test(bench_security ${python} tests/bench/security.py --quick --witho
                 --repetitions 1)
 weir_bench_test(bench_connectors ${python} tests/bench/connectors.py --connectors 20
                 --without-connect)
-weir_bench_test(bench_avro ${python} tests/bench/avro.py --records 20000 --repetitions 1)
+weir_bench_test(bench_avro ${python} tests/bench/avro.py --quick --directory ${results}/avro)
 weir_bench_test(bench_tools ${python} tests/bench/tools.py --runs 1)
-weir_bench_test(bench_transforms ${python} tests/bench/transforms.py --records 20000
-                --repetitions 1)
+weir_bench_test(bench_transforms ${python} tests/bench/transforms.py --quick
+                --directory ${results}/transforms)
+weir_bench_test(bench_summary ${python} tests/bench/summary.py --quick --only broker,transform
+                --directory ${results}/summary PROPERTIES PROCESSORS 2)

@@ -1,7 +1,6 @@
 #!/usr/bin/python3
 """Avro beside JSON: a snapshot of a table, a backlog of inserts, and a transform that reads the
 events of both. Time counts from the start of the process; CPU includes the embedded broker."""
-import argparse
 import contextlib
 import glob
 import os
@@ -12,6 +11,7 @@ import time
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, os.path.join(HERE, "../integration"))
 
+import document
 import machine
 import pipelines
 from node import wait_for
@@ -20,7 +20,6 @@ from postgres_capture import WRITTEN, source
 from postgres_server import Postgres
 from schema_registry import Registry
 
-BEGIN, END = "<!-- avro: begin -->", "<!-- avro: end -->"
 READ = "kafka_connect_sink_task_sink_record_read_total"
 PER_TRANSACTION = 1000
 TABLE = """drop table if exists orders;
@@ -80,21 +79,17 @@ def run(server, converter, count):
 
 
 def main():
-    parser = argparse.ArgumentParser(description=__doc__)
+    parser = pipelines.parser_of(__doc__, None, has_seconds=False)
     parser.add_argument("--records", type=int, default=1_000_000)
-    parser.add_argument("--repetitions", type=int, default=3)
-    parser.add_argument("--write-docs", action="store_true")
-    parser.set_defaults(directory=HERE)
-    options = parser.parse_args()
+    options = pipelines.parse(parser)
+    if options.quick:
+        options.records, options.repetitions = 20_000, 1
     with Postgres(shared_buffers="512MB", max_wal_size="8GB", autovacuum="off") as server:
         rows = [{"work": work, "system": name, **figures}
                 for _ in range(options.repetitions)
                 for name, converter in (("JSON", "auto"), ("Avro", "avro"))
                 for work, figures in run(server, converter, options.records)]
-    text = pipelines.table_of(rows)
-    print(text)
-    if options.write_docs:
-        pipelines.write_docs(options, text, "avro", BEGIN, END)
+    document.report(options, "avro", rows)
 
 
 if __name__ == "__main__":

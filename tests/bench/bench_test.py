@@ -1,7 +1,9 @@
 #!/usr/bin/env python3
 """Goal: noise is seen and repeated, failures and holes are told, tables add up.
 Method: runs written down before, fake processes, and one real process that disturbs."""
+import itertools
 import os
+import shutil
 import struct
 import subprocess
 import sys
@@ -9,12 +11,21 @@ import tempfile
 import threading
 import unittest
 from unittest import mock
+from xml.etree import ElementTree
 
+import chart
+import document
 import findings
 import machine
 import recorder
 import report
 import scenarios
+import summary
+import systems
+import wide_tables
+
+# isort: split
+from node import read_text
 
 
 class FakeSpan:
@@ -136,6 +147,12 @@ class ProcessTest(unittest.TestCase):
         self.assertFalse(result["ok"])
         self.assertIsNotNone(process.returncode)
 
+    def test_the_cpu_of_a_family_includes_children_that_have_exited(self):
+        before = machine.family_cpu(os.getpid())
+        subprocess.run([sys.executable, "-c", "import time\nwhile time.process_time() < 0.1: pass"],
+                       check=True)
+        self.assertGreater(machine.family_cpu(os.getpid()) - before, 0.07)
+
     def test_a_failed_check_is_a_failed_run(self):
         result = recorder.run_json(["sh", "-c", """echo '{"acked": 5}'; exit 1"""])
         self.assertEqual((result["ok"], result["acked"]), (False, 5))
@@ -205,12 +222,107 @@ class ReportTest(unittest.TestCase):
             each["result"]["first_ack_ms"] *= 10
         self.assertIn("| **missed** |", verdicts()[0])
 
+    def test_published_rows_are_rows_that_a_run_checks(self):
+        def places(sections):
+            return {(row.work, row.path) for section in sections for row in section[1]}
+
+        self.assertLess(places(report.published(scenarios.QUICK)),
+                        places(report.sections(scenarios.QUICK)))
+
+
+class DocumentTest(unittest.TestCase):
     def test_only_what_is_between_the_markers_changes(self):
-        document = f"a\n{report.BEGIN}\nold\n{report.END}\nb\n"
-        changed = findings.replace_between_markers(document, "fresh\n")
-        self.assertEqual(changed, f"a\n{report.BEGIN}\nfresh\n{report.END}\nb\n")
+        text = "a\n<!-- x: begin -->\n{}\n<!-- x: end -->\nb\n"
+        self.assertEqual(document.replace_section(text.format("old"), "x", "fresh\n"),
+                         text.format("fresh"))
         with self.assertRaises(ValueError):
-            findings.replace_between_markers("no markers", "text")
+            document.replace_section("no markers", "x", "text")
+
+    def test_a_published_table_joins_works_and_omits_details(self):
+        rows = [{"work": work, "system": "A", "rows_per_s": rate, "peak_mib": rate, "records": 1}
+                for work, rate in (("x", 1234), ("y", 5), ("x", 1000), ("x", 9000))]
+        self.assertEqual(document.table(rows, ["x", "y"], True).splitlines()[2:], [
+            "| x | A | **1,230** (1,000 to 9,000) | 1,230 |", "| y | A | **5** | 5 |"])
+
+    def test_the_document_has_every_section(self):
+        text = read_text(document.BENCHMARKS)
+        for sections in document.SECTIONS.values():
+            for name in sections:
+                document.replace_section(text, name, "")
+
+    def test_a_partial_run_keeps_the_tables_that_it_has_not_measured(self):
+        text, rows = read_text(document.BENCHMARKS), [{"work": "load", "system": "A", "n": 1}]
+        self.assertEqual(document.with_tables(text, "sync", rows, {}), text)
+
+
+class SummaryTest(unittest.TestCase):
+    def setUp(self):
+        """Weir has the values 100, 200 and 300; its first peer twice, and its second four times
+        as much."""
+        self.results = {name: {
+            "rows": [], "command": name, "date": "2000-01-01", "commit": "abc", "program": "1",
+            "repetitions": 3, "machine": {"cores": 2, "cpu": "a CPU"}} for name in summary.PARTS}
+        for row in summary.ROWS:
+            self.results[row.part]["rows"] += [
+                {"work": row.work, "system": system, row.figure: value * 2**place}
+                for place, system in enumerate([row.weir, *row.peers]) for value in (300, 100, 200)]
+
+    def line(self, label):
+        table = summary.table(summary.comparisons_of(self.results), False)
+        return next(line for line in table.splitlines() if label in line)
+
+    def test_the_fastest_peer_is_shown_also_when_it_is_ahead(self):
+        self.assertIn("| 200 MB/s | 800, Kafka Connect 4.3.1 | 0.25 |", self.line("log file"))
+
+    def test_a_lower_latency_is_ahead(self):
+        self.assertIn("| 200 ms | 400, logical replication | 2 |", self.line("transactions/s"))
+
+    def test_a_skipped_peer_is_an_error(self):
+        self.results["tail"]["rows"].pop()
+        with self.assertRaisesRegex(ValueError, "FileStream has 2 results instead of 3"):
+            summary.comparisons_of(self.results)
+
+    def test_parts_of_another_program_or_machine_are_not_published(self):
+        for key in ("program", "machine"):
+            mixed = {**self.results, "tail": {**self.results["tail"], key: "another"}}
+            with self.assertRaisesRegex(ValueError, key):
+                summary.common_origin(mixed)
+        del self.results["count"]
+        with self.assertRaisesRegex(ValueError, "--only count"):
+            summary.common_origin(self.results)
+
+    def test_the_documents_get_the_table_and_the_chart(self):
+        names = "README.md", "docs/BENCHMARKS.md"
+        with tempfile.TemporaryDirectory() as root:
+            os.mkdir(f"{root}/docs")
+            for name in names:
+                shutil.copy(f"{systems.ROOT}/{name}", f"{root}/{name}")
+            summary.write_docs(self.results, root)
+            readme, benchmarks = (read_text(f"{root}/{name}") for name in names)
+            drawing = ElementTree.parse(f"{root}/docs/{summary.CHART}")
+        self.assertIn(self.line("log file"), readme)
+        self.assertIn(f"]({summary.CHART})", benchmarks.splitlines()[3])
+        self.assertIn("| Kafka Connect FileStream | **800** (400 to 1,200) |", benchmarks)
+        self.assertEqual(len(drawing.findall("{*}rect")), len(summary.ROWS))
+
+    def test_inverse_ratios_have_bars_of_one_length_on_opposite_sides(self):
+        drawing = ElementTree.fromstring(chart.svg([("<", "", 0.02, ""), ("&", "", 50, "")]))
+        behind, ahead = ([float(bar.get(name)) for name in ("x", "width")]
+                         for bar in drawing.findall("{*}rect"))
+        self.assertEqual(behind[1], ahead[1])
+        self.assertAlmostEqual(sum(behind), ahead[0], delta=0.2)
+
+
+class WideTest(unittest.TestCase):
+    def test_transactions_are_repeatable_and_change_only_rows_that_exist(self):
+        transactions = list(wide_tables.transactions(2, 3000))
+        self.assertEqual(transactions, list(wide_tables.transactions(2, 3000)))
+        self.assertEqual(set(map(len, transactions)), set(range(1, 11)))
+        self.assertEqual(sum(map(len, transactions)), 3000)
+        rows = {(table, key) for table in wide_tables.TABLES for key in (1, 2)}
+        for operation, table, key, _ in itertools.chain(*transactions):
+            self.assertEqual((table, key) in rows, operation != "insert")
+            (rows.discard if operation == "delete" else rows.add)((table, key))
 
 
 if __name__ == "__main__":

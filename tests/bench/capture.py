@@ -11,7 +11,6 @@ import os
 import re
 import shutil
 import socket
-import statistics
 import subprocess
 import sys
 import tempfile
@@ -21,6 +20,7 @@ import urllib.request
 
 import confluent_kafka
 
+import document
 import machine
 import pipeline_systems as movers
 import pipelines
@@ -31,7 +31,6 @@ sys.path.append(os.path.join(systems.ROOT, "tests/integration"))
 from postgres_capture import debezium_access, source  # noqa: E402
 from postgres_server import BIN, Postgres  # noqa: E402
 
-BEGIN, END = "<!-- capture: begin -->", "<!-- capture: end -->"
 WRITTEN = "kafka_connect_source_task_source_record_write_total"
 PER_TRANSACTION = 1000
 WARM_UP = 200_000  # changes
@@ -187,7 +186,7 @@ class Debezium(movers.Connect):
     def wait_records(self, topic, count, seconds=600):
         """A connector takes seconds to start, so time and CPU count from its first record. The
         records that are in the topic by then are free."""
-        movers.wait_for_end(self.address, topic, bool, 120)
+        movers.wait_for_end(self.address, topic, bool, 60)
         self.used, begin = super().cpu(), time.monotonic()
         movers.wait_for_end(self.address, topic, lambda end: end >= count, seconds)
         return time.monotonic() - begin
@@ -431,25 +430,12 @@ def percentile(ordered, percent):
     return round(ordered[min(len(ordered) - 1, len(ordered) * percent // 100)], 2)
 
 
-def shares(rows):
-    """What a run's numbers are of the limit beside them."""
-    text = []
-    for work, limit in (("drain", "pg_recvlogical to /dev/null"), ("snapshot", "COPY TO STDOUT")):
-        of_limit = [row["rows_per_s"] for row in rows if row["system"] == limit]
-        of_weir = [row["rows_per_s"] for row in rows
-                   if row["work"] == work and row["system"].startswith("Weir, exactly")]
-        if of_limit and of_weir:
-            share = statistics.median(of_weir) / statistics.median(of_limit)
-            text.append(f"{work}: {share:.0%} of {limit}")
-    return "; ".join(text)
-
-
 def arguments():
     parser = pipelines.parser_of(__doc__, "drain,snapshot,latency,start")
     parser.add_argument("--rows", type=int, default=1_000_000)
     parser.add_argument("--changes", type=int, default=1_000_000)
     parser.add_argument("--debezium", action="store_true", help="beside it in the same run")
-    options = parser.parse_args()
+    options = pipelines.parse(parser)
     if options.quick:
         options.repetitions, options.rows, options.changes, options.seconds = 1, 5000, 5000, 1
     return options
@@ -470,8 +456,7 @@ def main():
                 getattr(bench, work)()
     finally:
         shutil.rmtree(directory, ignore_errors=True)
-    text = pipelines.table_of(bench.rows) + f"\n{shares(bench.rows)}\n"
-    pipelines.report(options, bench.rows, text, "capture", (BEGIN, END))
+    document.report(options, "capture", bench.rows)
     return 0
 
 

@@ -1,8 +1,8 @@
-"""Figures derived from several rows (goals, cost of syncing, distance to the floor, noise), and the
-text between the markers of docs/BENCHMARKS.md. Goals are printed but not published."""
+"""Figures derived from several rows (goals, cost of syncing, distance to the floor, noise), which
+are printed but not published, and the text of the broker's section in docs/BENCHMARKS.md."""
 from dataclasses import dataclass
 
-from report import BEGIN, END, FLOOR, Results, number, pick, sections, table
+from report import FLOOR, Results, number, pick, published, sections, table
 from scenarios import FULL_MATRIX, LARGE, SMALL, TRANSACTIONS, work_name
 
 COMMIT, OS, KAFKA = "weir-commit", "weir-os", "kafka"
@@ -183,7 +183,7 @@ def machine_lines(meta, results):
 
 
 def render(meta, runs, sizes):
-    """The text that stands between the markers."""
+    """All tables."""
     results = Results(runs)
     lines = machine_lines(meta, results)
     for title, rows, group in sections(sizes):
@@ -195,9 +195,11 @@ def render(meta, runs, sizes):
     return "\n".join(lines) + "\n"
 
 
-def replace_between_markers(document, text):
-    head, found, rest = document.partition(BEGIN)
-    _, closed, tail = rest.partition(END)
-    if not found or not closed:
-        raise ValueError(f"the document lacks {BEGIN} or {END}")
-    return f"{head}{BEGIN}\n{text}{END}{tail}"
+def render_published(meta, runs, sizes):
+    """The text for docs/BENCHMARKS.md, without the rows that were not measured."""
+    results = Results(runs)
+    lines = machine_lines(meta, results)
+    for title, rows in published(sizes):
+        if rows := [row for row in rows if any(run["work"] == row.work for run in runs)]:
+            lines += [f"### {title}", "", *table(results, meta["systems"], rows), ""]
+    return "\n".join(lines + noise_lines(runs, meta["noise_limit"])) + "\n"

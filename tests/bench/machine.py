@@ -7,6 +7,7 @@ import mmap
 import os
 import re
 import subprocess
+import sys
 import threading
 import time
 
@@ -222,13 +223,28 @@ def describe(directory):
     }
 
 
+def commit(root):
+    """Documents do not count as changes, because the benchmarks write them."""
+    name = first_line(["git", "-C", root, "rev-parse", "--short=12", "HEAD"])
+    changed = subprocess.run(["git", "-C", root, "status", "--porcelain", "--", ":!docs",
+                              ":!README.md"], capture_output=True, text=True, check=False).stdout
+    return name + (" with changes" if changed else "")
+
+
+def command_line(script):
+    """As it was typed, without the paths of this machine."""
+    words, skip = [f"tests/bench/{script}.py"], False
+    for word in sys.argv[1:]:
+        if not skip and not word.startswith("--directory"):
+            words.append(word)
+        skip = word == "--directory"
+    return " ".join(words)
+
+
 def versions(root, weir):
-    commit = first_line(["git", "-C", root, "rev-parse", "--short=12", "HEAD"])
-    changed = subprocess.run(["git", "-C", root, "status", "--porcelain"], capture_output=True,
-                             text=True, check=False).stdout.strip()
     module = os.path.join(root, "tests/bench/kbench/go.mod")
     return {
-        "weir": commit + (" with changes" if changed else ""),
+        "weir": commit(root),
         "compiler": first_line(["clang++-19", "--version"]),
         "build": os.path.basename(os.path.dirname(os.path.dirname(os.path.abspath(weir)))),
         "java": first_line(["java", "-version"]),

@@ -8,7 +8,6 @@ and topics to files and to an HTTP server. One command, one run, all numbers.
 import argparse
 import contextlib
 import functools
-import json
 import os
 import shutil
 import statistics
@@ -20,24 +19,12 @@ import time
 import confluent_kafka
 from confluent_kafka.admin import AdminClient, NewTopic
 
+import document
 import machine
 import pipeline_systems as movers
 import systems
 
 LINE = 200  # bytes, with its end
-DOCUMENT = os.path.join(systems.ROOT, "docs/BENCHMARKS.md")
-BEGIN, END = "<!-- pipelines: begin -->", "<!-- pipelines: end -->"
-HEADINGS = {
-    "rows_per_s": "rows/s", "records_per_s": "records/s", "mb_per_s": "MB/s",
-    "cpu_s_per_million": "CPU s per million", "cpu_s_per_gib": "CPU s per GiB",
-    "peak_mib": "peak memory, MiB", "resident_mib": "memory, MiB", "startup_s": "start-up, s",
-    "p50_ms": "p50, ms", "p99_ms": "p99, ms", "commit_p50_ms": "commit p50, ms",
-    "after_commit_p50_ms": "after commit p50, ms", "after_commit_p99_ms": "after commit p99, ms",
-    "first_event_ms": "first event, ms", "anonymous_mib": "peak anonymous memory, MiB",
-    "source_cpu_s_per_million": "source's CPU s per million",
-    "target_cpu_s_per_million": "target's CPU s per million",
-    "file_mib": "file, MiB", "mean_mib": "mean memory, MiB",
-}
 
 
 def write_lines(path, count):
@@ -326,70 +313,34 @@ def size_of(path):
         return 0
 
 
-def table_of(rows):
-    """One table a work; medians of the repetitions, least and most in brackets."""
-    text = []
-    for work in dict.fromkeys(row["work"] for row in rows):
-        of_work = [row for row in rows if row["work"] == work]
-        names = [name for name in of_work[0] if name not in ("work", "system")]
-        headings = " | ".join(HEADINGS.get(name, name) for name in names)
-        text.append(f"| {work} | {headings} |\n|---|" + "---:|" * len(names))
-        for system in dict.fromkeys(row["system"] for row in of_work):
-            cells = []
-            for name in names:
-                values = sorted(row[name] for row in of_work if row["system"] == system
-                                and row[name] is not None)
-                if not values:
-                    cells.append("")
-                    continue
-                middle = f"{statistics.median(values):,.4g}" if max(values) < 1e4 else \
-                    f"{statistics.median(values):,.0f}"
-                spread = f" ({values[0]:,} to {values[-1]:,})" if len(values) > 1 else ""
-                cells.append(f"**{middle}**{spread}")
-            text.append(f"| {system} | " + " | ".join(cells) + " |")
-        text.append("")
-    return "\n".join(text)
-
-
-def report(options, rows, text, script="pipelines", marks=(BEGIN, END)):
-    """The rows as a file, their text on the terminal and, if asked for, between the document's
-    marks."""
-    with open(os.path.join(options.directory, f"{script}.json"), "w", encoding="utf-8") as out:
-        json.dump(rows, out, indent=1)
-    print(text)
-    if options.write_docs:
-        write_docs(options, text, script, *marks)
-
-
-def write_docs(options, text, script, begin, end):
-    with open(DOCUMENT, encoding="utf-8") as document:
-        before, rest = document.read().split(begin)
-    command = f"tests/bench/{script}.py " + " ".join(sys.argv[1:])
-    host = machine.describe(options.directory)
-    head = (f"`{command.strip()}` ({time.strftime('%Y-%m-%d', time.gmtime())}), "
-            f"{options.repetitions} repetitions, on {host['cores']} cores of {host['cpu']}.\n\n")
-    with open(DOCUMENT, "w", encoding="utf-8") as document:
-        document.write(before + begin + "\n" + head + text + end + rest.split(end)[1])
-
-
-def parser_of(about, works):
+def parser_of(about, works, has_seconds=True):
     """What the benchmarks of pipelines and of capture have in common."""
     parser = argparse.ArgumentParser(description=about,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--repetitions", type=int, default=3)
-    parser.add_argument("--only", default=works)
-    parser.add_argument("--seconds", type=int, default=15)
+    if works:
+        parser.add_argument("--only", default=works, help="default: %(default)s")
+    if has_seconds:
+        parser.add_argument("--seconds", type=int, default=15, help="of a latency measurement")
     parser.add_argument("--quick", action="store_true")
     parser.add_argument("--write-docs", action="store_true")
     parser.add_argument("--directory", default=os.path.join(systems.ROOT, "build/bench"))
     return parser
 
 
+def parse(parser):
+    options = parser.parse_args()
+    if options.quick and options.write_docs:
+        parser.error("the figures of --quick are meaningless, so --write-docs is not allowed")
+    options.directory = os.path.abspath(options.directory)
+    return options
+
+
 def arguments():
     parser = parser_of(__doc__, "tail,latency,to_file,to_http")
     parser.add_argument("--lines", type=int, default=2**30 // LINE)
     parser.add_argument("--records", type=int, default=3_000_000)
-    options = parser.parse_args()
+    options = parse(parser)
     if options.quick:
         options.repetitions, options.lines, options.records, options.seconds = 1, 20000, 20000, 1
     return options
@@ -405,7 +356,7 @@ def main():
             getattr(bench, work)()
     finally:
         shutil.rmtree(directory, ignore_errors=True)
-    report(options, bench.rows, table_of(bench.rows))
+    document.report(options, "pipelines", bench.rows)
     return 0
 
 

@@ -6,7 +6,6 @@ import scenarios
 from scenarios import LARGE, SMALL, work_name
 from systems import SYSTEMS
 
-BEGIN, END = "<!-- results: begin -->", "<!-- results: end -->"
 FLOOR = "floor"
 
 
@@ -124,6 +123,35 @@ def sections(sizes):
             Row("MB/s", "compaction", "mb_per_s"),
             Row("broker CPU s per GiB", "compaction", "broker_cpu_s_per_gib")], "compaction"),
         (f"{partitions:,} partitions on one node", many_rows(sizes), "many"),
+    ]
+
+
+def published(sizes):
+    """The titles and rows of docs/BENCHMARKS.md: a selection from sections()."""
+    loads = [(f"{kind} {size} B", work_name(kind, size, "all", 6))
+             for kind in ("produce", "consume") for size in (SMALL, LARGE)]
+    loads += [(f"produce 100 B evenly to {sizes.even_partitions:,} partitions",
+               f"even spread over {sizes.even_partitions}")]
+    loads += [(f"copy in transactions of {batch:,} records", f"transactions of {batch}")
+              for batch in scenarios.TRANSACTIONS]
+    many = f"{sizes.many_topics * sizes.many_each:,} partitions"
+    return [
+        ("Records per second", [Row(*load, "records_per_s") for load in loads]),
+        ("Broker CPU seconds per million records",
+         [Row(*load, "broker_cpu_s_per_million") for load in loads]),
+        ("End-to-end latency, ms", [row for row in latency_rows(sizes) if "e2e" in row.path]),
+        ("Start, memory and scale", [
+            Row("process start to first acknowledged record, ms", "start", "first_ack_ms"),
+            Row("idle memory, MiB", "idle", "broker_rss_mib"),
+            Row("peak memory under load, MiB", "after load", "broker_peak_rss_mib"),
+            Row("memory per idle connection, KiB", "connections", "rss_kib_per_conn"),
+            Row(f"group of {sizes.members} stable, ms", "group", "stable_ms"),
+            Row("compaction, MB/s", "compaction", "mb_per_s"),
+            Row(f"{many}: created, ms", "many partitions", "create_ms"),
+            Row(f"{many}: one record written to each, ms", "many partitions", "write_ms"),
+            Row(f"{many}: memory, MiB", "many partitions, idle", "broker_rss_mib"),
+            Row(f"{many}: restart to first acknowledged record, ms", "many partitions, restart",
+                "first_ack_ms")]),
     ]
 
 

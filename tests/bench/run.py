@@ -7,6 +7,7 @@
 Raw results are kept in DIRECTORY/results.json, the tables in DIRECTORY/results.md.
 """
 import argparse
+import dataclasses
 import json
 import os
 import shutil
@@ -15,6 +16,7 @@ import sys
 import tempfile
 import time
 
+import document
 import findings
 import machine
 import recorder
@@ -22,8 +24,10 @@ import report
 import scenarios
 import systems
 
+# isort: split
+from node import read_text, write_text
+
 BENCH = os.path.dirname(os.path.abspath(__file__))
-DOCUMENT = os.path.join(systems.ROOT, "docs/BENCHMARKS.md")
 FLOOR = os.path.join(systems.ROOT, "build/release/bench/weir_floor")
 
 
@@ -44,7 +48,8 @@ def arguments():
     parser.add_argument("--repetitions", type=int, default=5)
     parser.add_argument("--systems", type=names(systems.SYSTEMS), default=list(systems.SYSTEMS),
                         help="some of " + ",".join(systems.SYSTEMS))
-    parser.add_argument("--only", type=names(groups), default=groups, metavar="GROUPS",
+    parser.add_argument("--only", type=names(groups), metavar="GROUPS",
+                        default=[name for name in groups if name != "summary"],
                         help="some of " + ",".join(groups))
     parser.add_argument("--quick", action="store_true", help="one repetition of very little")
     parser.add_argument("--directory", default=os.path.join(systems.ROOT, "build/bench"),
@@ -55,16 +60,6 @@ def arguments():
     parser.add_argument("--write-docs", action="store_true", help="put it into docs/BENCHMARKS.md")
     parser.add_argument("--render", metavar="RESULTS.json", help="only make the tables again")
     return parser.parse_args()
-
-
-def command_line():
-    """As it was typed, without the paths of this machine."""
-    words, skip = ["tests/bench/run.py"], False
-    for word in sys.argv[1:]:
-        if not skip and not word.startswith("--directory"):
-            words.append(word)
-        skip = word == "--directory"
-    return " ".join(words)
 
 
 def run_floor(out, repetition, directory, sizes):
@@ -110,10 +105,9 @@ def write_report(options, meta, runs, sizes, text_path):
     with open(text_path, "w", encoding="utf-8") as out:
         out.write(text)
     if options.write_docs:
-        with open(DOCUMENT, encoding="utf-8") as document:
-            changed = findings.replace_between_markers(document.read(), text)
-        with open(DOCUMENT, "w", encoding="utf-8") as document:
-            document.write(changed)
+        published = findings.render_published(meta, runs, sizes)
+        write_text(document.BENCHMARKS,
+                   document.replace_section(read_text(document.BENCHMARKS), "results", published))
     return "\n".join([text, *findings.goal_lines(report.Results(runs), sizes)])
 
 
@@ -138,6 +132,8 @@ def main():
     if options.quick:
         options.repetitions = 1
     sizes = scenarios.QUICK if options.quick else scenarios.Sizes()
+    if options.only == ["summary"]:
+        sizes = dataclasses.replace(sizes, starts=1)
     try:
         kbench = systems.run_tool("tests/bench/build.sh")
         if "kafka" in options.systems:
@@ -146,7 +142,8 @@ def main():
         print(f"SKIPPED: {error} cannot run here", file=sys.stderr)
         return systems.SKIPPED
     os.makedirs(options.directory, exist_ok=True)
-    meta = {"command": command_line(), "date": time.strftime("%Y-%m-%d", time.gmtime()),
+    meta = {"command": machine.command_line("run"),
+            "date": time.strftime("%Y-%m-%d", time.gmtime()),
             "quick": options.quick, "repetitions": options.repetitions,
             "systems": options.systems, "groups": options.only,
             "noise_limit": options.noise_limit, "machine": machine.describe(options.directory),

@@ -159,17 +159,19 @@ class Bench:
             if acks != "all" or not result["ok"]:
                 continue
             result["batch"] = batch_shape(self.node.data, used)
-            self.measure(work_name("consume", size, acks, partitions), lambda _: self.kbench_run(
-                used, "consume", ["--expect", result["acked"]]))
+            self.measure(work_name("consume", size, acks, partitions),
+                         lambda _, used=used, acked=result["acked"]: self.kbench_run(
+                             used, "consume", ["--expect", acked]))
 
     def librdkafka(self):
-        for size in (SMALL, LARGE):
-            count = self.sizes.librdkafka if size == SMALL else self.sizes.librdkafka // 4
-            self.measure(f"librdkafka produce {size} B", lambda attempt: recorder.run_json([
-                PYTHON, os.path.join(HERE, "rdk_produce.py"), "--brokers",
-                self.node.address, "--watch-pids", str(self.node.pid), "--topic",
-                f"rdk-{size}-{attempt}", "--record-size", str(size), "--count", str(count)],
-                still_wanted=self.node.alive))
+        self.produce_with_librdkafka(SMALL, self.sizes.librdkafka)
+        self.produce_with_librdkafka(LARGE, self.sizes.librdkafka // 4)
+
+    def produce_with_librdkafka(self, size, count):
+        self.measure(f"librdkafka produce {size} B", lambda attempt: recorder.run_json([
+            PYTHON, os.path.join(HERE, "rdk_produce.py"), "--brokers", self.node.address,
+            "--watch-pids", str(self.node.pid), "--topic", f"rdk-{size}-{attempt}",
+            "--record-size", str(size), "--count", str(count)], still_wanted=self.node.alive))
 
     def memory_after_load(self):
         self.load("after load", "watch", "--for", f"{self.sizes.idle_s}s")
@@ -234,6 +236,17 @@ class Bench:
         self.measure("many partitions, described", lambda _: self.kbench_run(
             "many", "topics", there))
 
+    def summary(self):
+        """The loads of summary.py. The JVM has served no others, so each has a long warm-up."""
+        sizes, flags = self.sizes, ["--acks", "all", "--partitions", 6]
+        produce = [*flags, "--record-size", SMALL, "--count"]
+        self.load("warm-up", "produce", *produce, 2 * sizes.small, topic="summary-warm")
+        self.load("summary produce", "produce", *produce, sizes.small, topic="summary")
+        machine.drop_cached(self.node.data)
+        self.load("summary latency", "e2e", *flags, "--rate", sizes.rates[-1], "--duration",
+                  f"{sizes.latency_s / 2}s", "--warmup", f"{sizes.latency_warmup_s * 5}s",
+                  topic="summary-e2e")
+
     GROUPS = {
         "throughput": [warm_up, throughput, memory_after_load],
         "librdkafka": [librdkafka],
@@ -243,6 +256,7 @@ class Bench:
         "transactions": [transactions],
         "compaction": [compaction],
         "many": [many_partitions],
+        "summary": [summary],
     }
 
     def run(self, groups):

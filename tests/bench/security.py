@@ -117,17 +117,18 @@ class Comparison:
         return statistics.median(each[field] for each in self.results[key])
 
     def report(self):
-        print("| load | system | listener | records/s | of plain | spread "
-              "| records per CPU second | of Kafka's |\n|---|---|---|--:|--:|--:|--:|--:|")
-        for key in sorted(self.results, key=lambda each: each[0], reverse=True):
-            load, system, variant = key
-            rate, cost = self.median(RATE, *key), self.median(COST, *key)
-            rates = [each[RATE] for each in self.results[key]]
-            kafka = (load, systems.Kafka.label, variant)
-            factor = f"{self.median(COST, *kafka) / cost:.1f}x" if kafka in self.results else ""
-            print(f"| {' | '.join(key)} | {rate:,.0f} "
-                  f"| {rate / self.median(RATE, load, system, 'plain'):.0%} "
-                  f"| {(max(rates) - min(rates)) / rate:.0%} | {1e6 / cost:,.0f} | {factor} |")
+        """One line for each load, with the records per second of each variant."""
+        variants = list(dict.fromkeys(key[1:] for key in self.results))
+        print("| | " + " | ".join(", ".join(each) for each in variants)
+              + " | largest spread | Weir's CPU to Kafka's, TLS |")
+        print("|---|" + "---:|" * (len(variants) + 2))
+        for load in sorted({key[0] for key in self.results}, reverse=True):
+            rates = [[each[RATE] for each in self.results[load, *variant]] for variant in variants]
+            spread = max((max(each) - min(each)) / statistics.median(each) for each in rates)
+            costs = [self.median(COST, load, *each) for each in variants if each[1] == "TLS"]
+            cells = [load, *(f"{statistics.median(each):,.0f}" for each in rates), f"{spread:.0%}",
+                     f"{costs[0] / costs[1]:.2f}x" if len(costs) > 1 else ""]
+            print(f"| {' | '.join(cells)} |")
 
 
 def main():

@@ -12,8 +12,10 @@ import os
 import sys
 import tempfile
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 import capture
+import document
 import machine
 import pipeline_systems as movers
 import pipelines
@@ -25,7 +27,6 @@ from postgres_server import PASSWORD, Postgres, needs_postgres
 from sync_pair import Database
 from wide_tables import Wide
 
-MARKS = "<!-- sync: begin -->", "<!-- sync: end -->"
 RATE = 1000  # transactions per second
 EMPTY = "drop schema if exists weir, public cascade; create schema public"
 TARGET = """
@@ -57,7 +58,7 @@ class Accounts:
 
 class System:
     """A system begins paused. `fill` is not measured; `resume` starts the measured work."""
-    process = None
+    process, prefix = None, ""
 
     def __init__(self, bench, cleanup):
         self.bench, self.cleanup, self.target = bench, cleanup, bench.target
@@ -100,7 +101,7 @@ class Weir(System):
 
 
 class WeirSink(Weir):
-    label = "Weir, sink alone"
+    label, prefix = "Weir, sink alone", "sink "
 
     def fill(self, records):
         self.process.sink = ""
@@ -139,7 +140,7 @@ class Logical(System):
 
 
 class Jdbc(System):
-    label = "Debezium JDBC 3.3.1, sink alone"
+    label, prefix = "Debezium JDBC 3.3.1, sink alone", "sink "
 
     def __init__(self, bench, cleanup):
         super().__init__(bench, cleanup)
@@ -224,19 +225,23 @@ class Bench(capture.Bench):
         seconds = time.monotonic() - begin
         own, source, target = (round((end - start) / count * 1e6, 2)
                                for start, end in zip(before, cpu()))
-        self.keep(self.workload.prefix + work, system.label, rows_per_s=round(count / seconds),
+        self.keep(system.prefix + self.workload.prefix + work, system.label,
+                  rows_per_s=round(count / seconds),
                   cpu_s_per_million=system.process and own, source_cpu_s_per_million=source,
                   target_cpu_s_per_million=target,
                   peak_mib=system.process and system.process.memory())
         self.check_copy()
 
     def check_copy(self):
-        """Compares the count and a hash of the rows' text. The target is read first, so that a
-        measurement that ended too early fails."""
+        """Compares each table's count and a hash of its rows' text. One statement reads all tables,
+        so a measurement that ended too early fails."""
         digests = " union all ".join(
             f"select '{table}', count(*), sum(hashtextextended(t::text, 0)) from {table} t"
             for table in self.workload.tables)
-        if different := set(self.target(digests)) ^ set(self.source(digests)):
+        with ThreadPoolExecutor(1) as pool:
+            wanted = pool.submit(self.source, digests)
+            different = set(self.target(digests)) ^ set(wanted.result())
+        if different:
             raise RuntimeError(f"the copy differs: {sorted({each[0] for each in different})}")
 
     def measure_commits(self, system):
@@ -273,7 +278,7 @@ class Bench(capture.Bench):
             system.pause()
             self.target(f"vacuum analyze {', '.join(set(workload.tables) - {'live'})}")
             self.measure_backlog("changes", system, workload.change(), workload.last_changed)
-            if workload.has_latency and kind is not WeirSink:
+            if self.options.seconds and workload.has_latency and kind is not WeirSink:
                 self.measure_commits(system)
 
     def snapshot(self):
@@ -324,9 +329,9 @@ def arguments():
     parser.add_argument("--wide-rows", type=int, default=250_000, help="in all tables together")
     parser.add_argument("--wide-changes", type=int, default=150_000)
     parser.add_argument("--baseline", metavar="PROGRAM", help="a Weir that writes no cuts")
-    options = parser.parse_args()
+    options = pipelines.parse(parser)
     if options.quick:
-        options.rows, options.changes, options.seconds = 5000, 5000, 1
+        options.rows, options.changes, options.seconds = 5000, 5000, min(options.seconds, 1)
         options.wide_rows, options.wide_changes = 2000, 2000
     if options.changes > options.rows:
         parser.error("--changes must not exceed --rows")
@@ -350,7 +355,7 @@ def main():
         for repetition in range(options.repetitions):
             for part in machine.in_turn(options.only.split(","), repetition):
                 bench.run(part)
-    pipelines.report(options, bench.rows, pipelines.table_of(bench.rows), "sync", MARKS)
+    document.report(options, "sync", bench.rows)
 
 
 if __name__ == "__main__":

@@ -2,7 +2,6 @@
 """A SQL transform beside Kafka Streams: the same records, the same broker, in turn. JSON in, a
 filter that half of the records pass, five columns, JSON out; exactly once, one thread each.
 Rate and CPU count from a fifth of the input on, so that the JVM's start and warm-up do not."""
-import argparse
 import contextlib
 import os
 import subprocess
@@ -13,6 +12,7 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path[:0] = [os.path.join(HERE, "../integration"), os.path.join(HERE, "../peers")]
 
 import confluent_kafka
+import document
 import machine
 import pipelines
 from confluent_kafka.admin import AdminClient, NewTopic
@@ -20,7 +20,6 @@ from kafka_node import install
 from node import Node
 from pipeline_process import Pipeline, weir
 
-BEGIN, END = "<!-- transforms: begin -->", "<!-- transforms: end -->"
 PARTITIONS = 6
 SQL = ("SELECT id, host, msg AS message, status, (resp->>'ms')::float8 / 1000 AS secs "
        "FROM logs WHERE level = 'error' AND status >= 500")
@@ -91,12 +90,11 @@ def measure(node, start, name, count):
 
 
 def main():
-    parser = argparse.ArgumentParser(description=__doc__)
+    parser = pipelines.parser_of(__doc__, None, has_seconds=False)
     parser.add_argument("--records", type=int, default=10_000_000)
-    parser.add_argument("--repetitions", type=int, default=3)
-    parser.add_argument("--write-docs", action="store_true")
-    parser.set_defaults(directory=HERE)
-    options = parser.parse_args()
+    options = pipelines.parse(parser)
+    if options.quick:
+        options.records, options.repetitions = 20_000, 1
     install()
     systems = {"Weir": run_weir, "Kafka Streams": run_streams}
     rows, digests = [], set()
@@ -110,10 +108,7 @@ def main():
                              "cpu_s_per_million": round(cpu, 2), "peak_mib": round(peak)})
                 digests.add(digest)
     assert len(digests) == 1, f"the outputs differ: {digests}"
-    text = pipelines.table_of(rows)
-    print(text)
-    if options.write_docs:
-        pipelines.write_docs(options, text, "transforms", BEGIN, END)
+    document.report(options, "transforms", rows)
 
 
 if __name__ == "__main__":

@@ -20,6 +20,7 @@ import time
 
 import capture
 import confluent_kafka
+import document
 import machine
 import pipelines
 import systems
@@ -31,7 +32,6 @@ from postgres_server import Postgres, needs_postgres
 from view_loads import QUERIES, Query
 from view_memory import Limit, anonymous_mib, repeating
 
-MARKS = "<!-- views: begin -->", "<!-- views: end -->"
 PARTS = [*QUERIES, "latency", "restore", "large"]
 LABELS = {"weir": "Weir", "streams": "Kafka Streams", "flink": "Flink"}
 Sample = collections.namedtuple("Sample", "offset output_end time cpu")
@@ -264,7 +264,7 @@ def arguments():
     parser.add_argument("--timeout", type=int, default=180, help="seconds for one measurement")
     if parser.parse_args().quick:
         parser.set_defaults(clicks=20_000, events=20_000, keys=5000, memory_mib=1, seconds=1)
-    options = parser.parse_args()
+    options = pipelines.parse(parser)
     options.only, options.parts = options.only.split(","), options.parts.split(",")
     if unknown := set(options.only) - set(LABELS) | set(options.parts) - set(PARTS):
         parser.error(f"unknown system or part: {', '.join(sorted(unknown))}")
@@ -277,7 +277,7 @@ def main():
     with tempfile.TemporaryDirectory(prefix="views.", dir=options.directory) as directory:
         bench = Bench(options, directory, None)
         bench.run()
-    pipelines.report(options, bench.rows, pipelines.table_of(bench.rows), "views", MARKS)
+    document.report(options, "views", bench.rows)
 
 
 if __name__ == "__main__":
