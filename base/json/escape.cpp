@@ -12,6 +12,16 @@ namespace {
 constexpr std::string_view escape_letters = "\"\\/bfnrt";
 constexpr std::string_view escape_meanings = "\"\\/\b\f\n\r\t";
 
+// Maps each character of `from` to that of `to`, and all others to 0.
+constexpr std::array<char, 256> table_of(std::string_view from, std::string_view to) {
+    std::array<char, 256> out = {};
+    for (std::size_t index = 0; index < from.size(); ++index)
+        out[static_cast<unsigned char>(from[index])] = to[index];
+    return out;
+}
+constexpr auto meaning_of_letter = table_of(escape_letters, escape_meanings);
+constexpr auto letter_of_meaning = table_of(escape_meanings, escape_letters);
+
 // The number in \uXXXX at the front.
 std::optional<std::uint32_t> code_unit(std::string_view raw) {
     if (raw.size() < escape_size_max || !raw.starts_with("\\u")) return std::nullopt;
@@ -25,14 +35,24 @@ std::optional<std::uint32_t> code_unit(std::string_view raw) {
 }
 
 // Resolves escapes up to the first invalid one, which stays in `raw`. Returns the output's end.
-char* unescape_prefix(std::string_view& raw, char* out, lone_surrogate policy) {
+[[gnu::always_inline]] inline char* unescape_prefix(std::string_view& raw, char* out,
+                                                    lone_surrogate policy) {
     while (true) {
-        const auto plain = raw.substr(0, raw.find('\\'));
-        out = std::ranges::copy(plain, out).out;
-        raw.remove_prefix(plain.size());
+        // Escapes are usually close together, so a call of memchr() would cost more than it saves.
+        constexpr std::size_t near_bytes = 16;
+        std::size_t size = 0;
+        for (const auto end = std::min(raw.size(), near_bytes); size < end && raw[size] != '\\';
+             ++size)
+            *out++ = raw[size];
+        raw.remove_prefix(size);
+        if (size == near_bytes) {
+            const auto plain = raw.substr(0, raw.find('\\'));
+            out = std::ranges::copy(plain, out).out;
+            raw.remove_prefix(plain.size());
+        }
         if (raw.size() < 2) return out;
-        if (const auto known = escape_letters.find(raw[1]); known != raw.npos) {
-            *out++ = escape_meanings[known];
+        if (const char meaning = meaning_of_letter[static_cast<unsigned char>(raw[1])]) {
+            *out++ = meaning;
             raw.remove_prefix(2);
             continue;
         }
@@ -62,10 +82,10 @@ void append_escaped_utf8(std::string& out, std::string_view text, escape_style s
 
 std::size_t write_escape(char letter, char* out, escape_style style) {
     const auto byte = static_cast<unsigned char>(letter);
-    const auto known = escape_meanings.find(letter);
+    const char known = letter_of_meaning[byte];
     out[0] = '\\';
-    if (known != std::string_view::npos && (byte >= 0x20 || style != escape_style::numeric)) {
-        out[1] = escape_letters[known];
+    if (known != 0 && (byte >= 0x20 || style != escape_style::numeric)) {
+        out[1] = known;
         return 2;
     }
     const char* digits = style == escape_style::jackson ? "0123456789ABCDEF" : "0123456789abcdef";

@@ -155,4 +155,14 @@ bool is_captured_table(const schema& of) {
     return view(of.name).ends_with(".Envelope") || view(of.name).ends_with(".Value");
 }
 
+std::optional<record_role> role_in(std::string_view header) {
+    if (header.size() < 2 || header[1] != ':') return std::nullopt;
+    if (header[0] == '1') return record_role::captured;
+    if (header.size() < 4 || header[0] != '2' || header[3] != ':') return std::nullopt;
+    const char role = header[2];
+    if (role != 's' && role != 'r' && role != 'c' && role != 'u' && role != 'd')
+        return std::nullopt;
+    return static_cast<record_role>(role);
+}
+
 }  // namespace weir::connect::data

@@ -98,13 +98,6 @@ std::vector<std::string> write_types_headers(const row_types& types) {
     return out;
 }
 
-std::optional<record_role> role_in(std::string_view header) {
-    if (header.starts_with("1:")) return record_role::captured;
-    if (header.size() < 4 || !header.starts_with("2:") || header[3] != ':') return std::nullopt;
-    if (!std::string_view("srcud").contains(header[2])) return std::nullopt;
-    return static_cast<record_role>(header[2]);
-}
-
 std::optional<row_types> read_types_header(std::string_view header, const value& row) {
     const auto role = role_in(header);
     if (!role) return std::nullopt;

@@ -2,6 +2,7 @@
 
 #include <array>
 
+#include "base/text/equal.hpp"
 #include "connect/data/schema.hpp"
 
 #include "base/text/base64.hpp"
@@ -22,10 +23,10 @@ const value* find_field(const value& of, std::string_view name) {
         return index ? &of.of.items[*index] : nullptr;
     }
     if (of.kind != WEIR_MAP) return nullptr;
-    const auto pairs = items(of);
-    for (std::size_t index = 0; index < pairs.size(); index += 2) {
-        if (pairs[index].kind == WEIR_STRING && text(pairs[index]) == name)
-            return &pairs[index + 1];
+    for (const auto *key = of.of.items, *end = key + std::size_t{2} * of.count; key != end;
+         key += 2) {
+        if (key->count != name.size() || key->kind != WEIR_STRING) continue;
+        if (base::equal_names(text(*key), name)) return key + 1;
     }
     return nullptr;
 }

@@ -7,6 +7,7 @@
 
 #include "base/text/ascii.hpp"
 #include "base/text/base64.hpp"
+#include "base/text/equal.hpp"
 #include "base/text/glob.hpp"
 #include "base/text/lists.hpp"
 #include "base/text/nearest_name.hpp"
@@ -133,6 +134,15 @@ TEST(is_misspelling, finds_typos_but_not_related_names) {
     EXPECT_FALSE(is_misspelling("lat", "last"));
     EXPECT_FALSE(is_misspelling("__deleted", "deleted"));
     EXPECT_FALSE(is_misspelling("line12", "line21"));
+}
+
+TEST(equal, names_differ_in_any_byte_or_in_their_size) {
+    for (std::string name; name.size() < 20; name += static_cast<char>('a' + name.size())) {
+        EXPECT_TRUE(equal_names(name, std::string(name)));
+        EXPECT_FALSE(equal_names(name, name + "a"));
+        for (std::size_t index = 0; index < name.size(); ++index)
+            EXPECT_FALSE(equal_names(name, std::string(name).replace(index, 1, "_"))) << name;
+    }
 }
 
 }  // namespace
