@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text/ascii.hpp"
+#include "base/text/equal.hpp"
 #include "base/text/utf8.hpp"
 #include "connect/converters/avro_input.hpp"
 #include "connect/converters/default_text.hpp"
@@ -33,7 +34,8 @@ bool has_envelope(const data::value& value) {
 bool has_columns(const data::value& row, const data::typed_columns& columns) {
     if (row.count != columns.size()) return false;
     for (std::size_t index = 0; index < columns.size(); ++index) {
-        if (data::text(row.of.items[index * 2]) != columns[index].name) return false;
+        if (!base::equal_names(data::text(row.of.items[index * 2]), columns[index].name))
+            return false;
     }
     return true;
 }
@@ -242,16 +244,20 @@ void value_decoder::take_object(const data::value& value, std::string_view heade
 
 // An application's own record may have the same names. Debezium's source names its connector.
 bool value_decoder::is_event(const data::value& value) const {
-    const auto* source = data::find_field(value, "source");
+    const data::value* source = nullptr;
     bool has_row = false;
-    for (const auto* row : {data::find_field(value, "before"), data::find_field(value, "after")}) {
-        if (row != nullptr && row->kind != WEIR_MAP && row->kind != WEIR_NULL) return false;
-        has_row = has_row || row != nullptr;
+    const auto members = data::items(value);
+    for (std::size_t index = 0; index < members.size(); index += 2) {
+        const auto name = data::text(members[index]);
+        const auto& member = members[index + 1];
+        if (name == "source" && source == nullptr) source = &member;
+        if (name != "before" && name != "after") continue;
+        if (member.kind != WEIR_MAP && member.kind != WEIR_NULL) return false;
+        has_row = true;
     }
     if (input_ == stream_input::debezium) return has_row || source != nullptr;
     if (!has_row || source == nullptr || source->kind != WEIR_MAP) return false;
     if (data::find_field(*source, "connector") != nullptr) return true;
-    const auto members = data::items(value);
     for (std::size_t index = 0; index < members.size(); index += 2) {
         if (!is_event_member(data::text(members[index]))) return false;
     }

@@ -11,6 +11,7 @@
 
 #include "base/json/escape.hpp"
 #include "base/text/ascii.hpp"
+#include "connect/converters/plain_json.hpp"
 #include "connect/data/decimal.hpp"
 #include "connect/data/number_text.hpp"
 
@@ -130,6 +131,19 @@ json_number kind_of_number(std::string_view token) {
     return at == token.size() ? json_number::fraction : json_number::none;
 }
 
+value value_of_number(std::string_view token, json_number kind, json_numbers numbers) {
+    if (numbers == json_numbers::raw) return data::make_text(WEIR_JSON, token);
+    if (kind == json_number::fraction)
+        return data::make_real(WEIR_FLOAT64, data::decimal_to_double(token));
+    std::int64_t number = 0;
+    const auto done = std::from_chars(token.data(), token.data() + token.size(), number);
+    if (done.ec != std::errc()) {
+        if (numbers == json_numbers::exact) return data::make_text(WEIR_JSON, token);
+        number = data::number_to_long(token);
+    }
+    return data::make_integer(WEIR_INT64, number);
+}
+
 bool is_utf8(std::string_view text) {
     return simdjson::validate_utf8(text.data(), text.size());
 }
@@ -142,6 +156,10 @@ std::string_view minified_json(std::string_view text, data::arena& memory) {
 }
 
 struct json_reader::state {
+    plain_json_reader plain;
+    // While documents do not suit `plain`, it is tried less and less often.
+    std::uint32_t plain_failures = 0;
+    std::uint32_t plain_skips = 0;
     ondemand::parser parser;
     std::vector<char> padded;
     std::vector<value> stack;  // items of the arrays and objects that are being read
@@ -153,6 +171,22 @@ struct json_reader::state {
     data::arena* memory = nullptr;
     json_numbers numbers = json_numbers::typed;
     const char* problem = nullptr;
+
+    bool read_plain(std::string_view document, json_numbers kind, data::arena& into, value& out) {
+        constexpr std::uint32_t skips_max = 64;
+        if (plain_skips > 0) {
+            --plain_skips;
+            return false;
+        }
+        if (!document.starts_with('{') || !document.ends_with('}')) document = base::trim(document);
+        if (plain.read(document, kind, into, out)) {
+            plain_failures = 0;
+            return true;
+        }
+        plain_skips = plain_failures;
+        plain_failures = std::min(plain_failures + 1, skips_max);
+        return false;
+    }
 
     bool fail(const char* why) {
         if (problem == nullptr) problem = why;
@@ -226,25 +260,12 @@ struct json_reader::state {
             const auto kind = kind_of_number(token);
             if (kind == json_number::none) return fail("invalid value");
             if constexpr (build) {
-                out = number_of(token, kind);
+                out = value_of_number(in_text(token), kind, numbers);
             } else if (has_leading_zero(token)) {
                 return fail("a number has a leading zero");
             }
         }
         return true;
-    }
-
-    value number_of(std::string_view token, json_number kind) const {
-        if (numbers == json_numbers::raw) return data::make_text(WEIR_JSON, in_text(token));
-        if (kind == json_number::fraction)
-            return data::make_real(WEIR_FLOAT64, data::decimal_to_double(token));
-        std::int64_t number = 0;
-        const auto done = std::from_chars(token.data(), token.data() + token.size(), number);
-        if (done.ec != std::errc()) {
-            if (numbers == json_numbers::exact) return data::make_text(WEIR_JSON, in_text(token));
-            number = data::number_to_long(token);
-        }
-        return data::make_integer(WEIR_INT64, number);
     }
 
     template <bool build>
@@ -390,6 +411,14 @@ json_reader::~json_reader() = default;
 
 std::expected<value, std::string> json_reader::read(std::string_view text, data::arena& memory,
                                                     json_numbers numbers) {
+    std::expected<value, std::string> out;
+    if (!state_->read_plain(text, numbers, memory, *out)) out = read_general(text, memory, numbers);
+    return out;
+}
+
+std::expected<value, std::string> json_reader::read_general(std::string_view text,
+                                                            data::arena& memory,
+                                                            json_numbers numbers) {
     auto& at = *state_;
     at.memory = &memory;
     at.numbers = numbers;

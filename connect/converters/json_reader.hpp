@@ -43,6 +43,9 @@ class json_reader {
     // sentence.
     std::expected<data::value, std::string> read(std::string_view text, data::arena& memory,
                                                  json_numbers numbers = json_numbers::typed);
+    // The same without plain_json, which tests compare with it.
+    std::expected<data::value, std::string> read_general(std::string_view text, data::arena& memory,
+                                                         json_numbers numbers);
     // An object with the members "schema" and "payload" and no others.
     std::expected<json_envelope, std::string> read_envelope(std::string_view text,
                                                             data::arena& memory);
@@ -61,5 +64,7 @@ bool is_utf8(std::string_view text);
 // Whether a token is a number of JSON, and a whole one.
 enum class json_number : std::uint8_t { none, whole, fraction };
 json_number kind_of_number(std::string_view token);
+// A raw number views `token`.
+data::value value_of_number(std::string_view token, json_number kind, json_numbers numbers);
 
 }  // namespace weir::connect::converters

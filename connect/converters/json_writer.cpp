@@ -1,5 +1,7 @@
 #include "connect/converters/json_writer.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <charconv>
 #include <cmath>
@@ -18,6 +20,7 @@ using data::value;
 // As many schemas as a converter has texts for; beyond it all are looked at again.
 constexpr std::size_t structs_max = 1000;
 constexpr std::size_t text_kept_max = 4096;
+constexpr std::size_t short_text_max = 16;
 
 // The scale that a schema of decimals demands.
 std::expected<std::int64_t, std::string> scale_of(const data::schema& of) {
@@ -49,6 +52,26 @@ bool is_variable_decimal(const value& of) {
            fields[1].count > 0;
 }
 
+// Copies the first and the last Word of the text. Returns false if either needs an escape.
+template <class Word>
+bool copy_ends(std::string_view text, char* out) {
+    std::array<Word, 16 / sizeof(Word)> words;
+    std::memcpy(words.data(), text.data(), sizeof(Word));
+    std::memcpy(out, words.data(), sizeof(Word));
+    Word last = 0;
+    std::memcpy(&last, text.data() + text.size() - sizeof(Word), sizeof(Word));
+    std::memcpy(out + text.size() - sizeof(Word), &last, sizeof(Word));
+    std::fill(words.begin() + 1, words.end(), last);
+    return base::json::plain_size(reinterpret_cast<const char*>(words.data()), 16) == 16;
+}
+
+// Returns false if the text needs an escape.
+[[gnu::always_inline]] inline bool copy_short_text(std::string_view text, char* out) {
+    if (text.size() >= 8) return copy_ends<std::uint64_t>(text, out);
+    if (text.size() >= 4) return copy_ends<std::uint32_t>(text, out);
+    return base::json::copy_plain(text.data(), text.size(), out) == text.size();
+}
+
 // The same numbers, and views of the same memory. Both have the same size.
 bool are_identical(std::span<const value> left, std::span<const value> right) {
     const auto bytes = std::as_bytes(left);
@@ -67,19 +90,19 @@ void json_writer::grow(std::size_t size) {
 
 void json_writer::write_string(std::string_view text) {
     // Room for the quotes and for the text as it is; an escape makes room for itself.
-    *room(text.size() + 2) = '"';
-    ++size_;
+    char* out = room(text.size() + 2);
+    *out++ = '"';
     while (true) {
-        const auto plain = base::json::plain_size(text.data(), text.size());
-        std::memcpy(room(plain + 1), text.data(), plain);
-        size_ += plain;
+        const auto plain = base::json::copy_plain(text.data(), text.size(), out);
+        out += plain;
         if (plain == text.size()) break;
-        size_ += base::json::write_escape(text[plain], room(base::json::escape_size_max),
-                                          base::json::escape_style::jackson);
+        size_ = static_cast<std::size_t>(out - buffer_.get());
+        out = room(base::json::escape_size_max + text.size() - plain);
+        out += base::json::write_escape(text[plain], out, base::json::escape_style::jackson);
         text.remove_prefix(plain + 1);
     }
-    *room(1) = '"';
-    ++size_;
+    *out++ = '"';
+    size_ = static_cast<std::size_t>(out - buffer_.get());
 }
 
 void json_writer::write_bytes(std::string_view bytes) {
@@ -99,14 +122,17 @@ void json_writer::write_real(std::string_view text, bool finite) {
     append("\"");
 }
 
+bool json_writer::uses_default(const data::schema& with) const {
+    const bool has_default = with.initial != nullptr && with.initial->kind != WEIR_NULL;
+    return has_default && rules_.replace_null_with_default.value_or(with.optional == 0);
+}
+
 bool json_writer::write_null(const data::schema* with) {
     if (with == nullptr) {
         append("null");
         return true;
     }
-    const bool has_default = with->initial != nullptr && with->initial->kind != WEIR_NULL;
-    if (has_default && rules_.replace_null_with_default.value_or(with->optional == 0))
-        return put(with, *with->initial);
+    if (uses_default(*with)) return put(with, *with->initial);
     if (with->optional == 0)
         return fail(
             "Conversion error: null value for field that is required and has no default value");
@@ -171,17 +197,47 @@ bool json_writer::write_map(const data::schema* with, const value& of) {
 }
 
 json_writer::known_struct& json_writer::known(const data::schema& of) {
-    if (const auto found = structs_.find(&of); found != structs_.end()) return found->second;
-    auto& made = structs_[&of];
-    json_writer writer;
-    for (std::size_t index = 0; index < of.field_count; ++index) {
-        writer.clear();
+    const auto hash = reinterpret_cast<std::uintptr_t>(&of) * 0x9e3779b97f4a7c15ULL;
+    auto& recent = recent_[(hash >> 56U) % recent_.size()];
+    if (recent.first == &of) return *recent.second;
+    auto& out = structs_[&of];
+    recent = {&of, &out};
+    for (auto index = out.fields.size(); index < of.field_count; ++index) {
+        json_writer writer;
         writer.append(index == 0 ? "{" : ",");
         writer.write_string(data::view(of.fields[index].name));
         writer.append(":");
-        made.names.emplace_back(writer.view());
+        auto& added = out.fields.emplace_back();
+        added.name_size = writer.view().size();
+        writer.view().copy(added.name.data(), block_bytes);
+        if (added.name_size > block_bytes) added.long_name = writer.view();
+        const auto* const schema = of.fields[index].schema;
+        added.writes_null = schema == nullptr || (schema->optional != 0 && !uses_default(*schema));
+        out.short_bytes_max += added.name_size + block_bytes;
     }
-    return made;
+    return out;
+}
+
+// Writes at most block_bytes, and returns the end. Returns null for any other value.
+[[gnu::always_inline]] inline char* json_writer::write_short(const value& item, known_field& field,
+                                                             char* out) {
+    if (item.kind == WEIR_STRING) {
+        if (item.count > short_text_max || !copy_short_text(data::text(item), out + 1))
+            return nullptr;
+        out[0] = out[item.count + 1] = '"';
+        return out + item.count + 2;
+    }
+    if (item.kind == WEIR_NULL) return field.writes_null ? std::copy_n("null", 4, out) : nullptr;
+    if (item.kind != WEIR_INT64 && item.kind != WEIR_INT32 && item.kind != WEIR_INT16)
+        return nullptr;
+    if (field.integer != item.of.integer) {
+        field.integer = item.of.integer;
+        const fmt::format_int digits(field.integer);
+        field.digit_count = digits.size();
+        std::memcpy(field.digits.data(), digits.data(), digits.size());
+    }
+    std::memcpy(out, field.digits.data(), block_bytes);
+    return out + field.digit_count;
 }
 
 bool json_writer::write_known(const value& of, known_struct& as) {
@@ -208,15 +264,26 @@ bool json_writer::write_fields(const value& of, known_struct& as) {
     std::span<const value> tail;
     std::size_t tail_begin = 0;
     repeated_ = nullptr;
-    for (std::size_t index = 0; index < count; ++index) {
-        const auto begin = size_;
-        append(as.names[index]);
-        const auto* const schema = of.schema->fields[index].schema;
-        if (!put(schema, fields[index])) return false;
-        if (repeated_ != &fields[index]) continue;
+    char* out = room(as.short_bytes_max);
+    auto* field = as.fields.data();
+    for (const auto& each : fields.first(count)) {
+        auto& known = *field++;
+        std::memcpy(out, known.name.data(), block_bytes);
+        if (known.name_size > block_bytes) known.long_name.copy(out, known.name_size);
+        out += known.name_size;
+        if (auto* const end = write_short(each, known, out)) {
+            out = end;
+            continue;
+        }
+        const auto index = static_cast<std::size_t>(&each - fields.data());
+        const auto begin = size_ = static_cast<std::size_t>(out - buffer_.get());
+        if (!put(of.schema->fields[index].schema, each)) return false;
+        out = room(as.short_bytes_max);
+        if (repeated_ != &each) continue;
         tail = fields.subspan(index);
-        tail_begin = begin;
+        tail_begin = begin - known.name_size;
     }
+    size_ = static_cast<std::size_t>(out - buffer_.get());
     if (has_tail) {
         append(as.tail_text);
     } else if (!tail.empty() && size_ - tail_begin <= text_kept_max) {
@@ -291,7 +358,10 @@ bool json_writer::put(const data::schema* with, const value& of) {
 }
 
 std::expected<void, std::string> json_writer::write(const data::schema* with, const value& of) {
-    if (structs_.size() >= structs_max) structs_.clear();
+    if (structs_.size() >= structs_max) {
+        structs_.clear();
+        recent_ = {};
+    }
     if (put(with, of)) return {};
     return std::unexpected(std::move(error_));
 }

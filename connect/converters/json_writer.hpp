@@ -3,6 +3,7 @@
 // Pure; one thread at a time; its buffer serves for the next value.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <cstring>
 #include <expected>
@@ -60,16 +61,30 @@ class json_writer {
     bool fail(std::string_view why);
     void write_bytes(std::string_view bytes);
     void write_real(std::string_view text, bool finite);
+    bool uses_default(const data::schema& with) const;
     bool write_null(const data::schema* with);
     bool write_decimal(const data::schema* with, const data::value& of);
     bool write_array(const data::schema* with, const data::value& of);
     bool write_map(const data::schema* with, const data::value& of);
     bool write_struct(const data::value& of);
 
-    // What is kept of a schema.
+    // Short texts are copied with this fixed size, which needs no call.
+    static constexpr std::size_t block_bytes = 32;
+
+    // What is kept of a field of a schema.
+    struct known_field {
+        std::array<char, block_bytes> name = {};  // {"name": or ,"name": if that fits
+        std::size_t name_size = 0;
+        std::string long_name;     // set if the name exceeds block_bytes
+        bool writes_null = false;  // null is written as null, not as a default or an error
+        // The last integer with its text. Times and transaction ids repeat.
+        std::int64_t integer = 0;
+        std::size_t digit_count = 1;
+        std::array<char, block_bytes> digits = {'0'};
+    };
     struct known_struct {
-        // For each field {"name": or ,"name": as it stands in JSON.
-        std::vector<std::string> names;
+        std::vector<known_field> fields;
+        std::size_t short_bytes_max = 0;  // room for all names and short values
         // The struct that was written last, of which batch; its text once it came twice.
         const data::value* last = nullptr;
         std::uint64_t batch = 0;
@@ -79,12 +94,15 @@ class json_writer {
         std::vector<data::value> tail;
         std::string tail_text;
     };
+    static char* write_short(const data::value& item, known_field& field, char* out);
     bool write_fields(const data::value& of, known_struct& as);
     bool write_known(const data::value& of, known_struct& as);
     known_struct& known(const data::schema& of);
 
     json_rules rules_;
     std::unordered_map<const data::schema*, known_struct> structs_;
+    // The entries that a record uses, by a few bits of the schema's address.
+    std::array<std::pair<const data::schema*, known_struct*>, 16> recent_ = {};
     std::uint64_t batch_ = 0;                // none was started
     const data::value* repeated_ = nullptr;  // the struct whose kept text was used last
     std::unique_ptr<char[]> buffer_;

@@ -40,6 +40,8 @@ void check_json(std::string_view text) {
     converters::json_reader reader;
     data::arena memory;
     const auto made = reader.read(text, memory);
+    const auto general = reader.read_general(text, memory, converters::json_numbers::typed);
+    require(made.has_value() == general.has_value() && (!made || same(*made, *general)));
     // The other parser refuses leading zeros and numbers beyond a double, and knows no bounds; it
     // takes a byte order mark, no text for nothing, and a zero for the end.
     const bool valid = nlohmann::json::accept(text);
