@@ -140,7 +140,15 @@ const std::uint8_t* scan_next(const std::uint8_t* at, const std::uint8_t* end, R
     at = scan_varint32(at, end, length);
     const bool fits =
         at && length >= 0 && length <= end - at && scan_record(at, at + length, record);
-    return fits ? at + length : nullptr;
+    if (!fits) return nullptr;
+    // A batch may not be in the cache, and its records usually have about the same size.
+    constexpr std::int64_t records_ahead = 4;
+    constexpr std::int64_t line_bytes = 64;
+    if (const auto ahead = records_ahead * (length + 2); ahead + line_bytes < end - at) {
+        __builtin_prefetch(at + ahead - line_bytes);
+        __builtin_prefetch(at + ahead);
+    }
+    return at + length;
 }
 
 // A number of one or two bytes, still zigzag; a longer one is not `usual`.

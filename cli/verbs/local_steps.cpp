@@ -30,18 +30,14 @@ std::optional<std::string_view> copied_text(connect::data::value value,
 connect::kafka::message message_of(const connect::data::topic_record& record,
                                    connect::data::arena& memory) {
     const auto sent = connect::kafka::record_to_send(record, memory);
-    const auto copy_headers = [](const connect::kafka::message::native_headers& native) {
-        const auto* first = static_cast<const connect::kafka::header*>(native.data);
-        return std::vector(first, first + native.size);
-    };
     return {.topic = record.topic,
             .partition = record.partition,
             .offset = record.offset,
             .key = sent.key,
             .value = sent.value,
             .timestamp_ms = record.timestamp_ms,
-            .native = {
-                .data = sent.headers.data(), .size = sent.headers.size(), .parse = copy_headers}};
+            .native = {.data = sent.headers.data(),
+                       .count = static_cast<std::int32_t>(sent.headers.size())}};
 }
 
 smt_result run_smt(const connect::pipeline::component& component,

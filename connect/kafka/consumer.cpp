@@ -1,6 +1,7 @@
 #include "connect/kafka/consumer.hpp"
 
 #include <librdkafka/rdkafka.h>
+#include <cstring>
 
 #include "connect/kafka/handle.hpp"
 #include "connect/kafka/native_messages.hpp"
@@ -128,7 +129,21 @@ message view_of(const rd_kafka_message_s& from) {
 }
 
 std::vector<header> message::headers() const {
-    return native.parse == nullptr ? std::vector<header>() : native.parse(native);
+    if (native.parse != nullptr) return native.parse(native);
+    const auto* first = static_cast<const header*>(native.data);
+    return {first, first + native.count};
+}
+
+std::span<const header> message::headers(std::vector<header>& storage) const {
+    if (native.parse != nullptr) return storage = native.parse(native);
+    return {static_cast<const header*>(native.data), static_cast<std::size_t>(native.count)};
+}
+
+bool message::repeats_headers_of(const message& previous) const {
+    const auto& other = previous.native;
+    if (native.data == nullptr) return other.data == nullptr;
+    return native.size > 0 && native.size == other.size &&
+           std::memcmp(native.data, other.data, native.size) == 0;
 }
 
 struct consumer::state {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <memory>
+#include <span>
 
 #include "connect/kafka/client.hpp"
 
@@ -35,8 +36,13 @@ struct message {
     std::int64_t timestamp_ms = -1;
 
     std::vector<header> headers() const;
+    // Uses `storage` only if the headers are not parsed yet.
+    std::span<const header> headers(std::vector<header>& storage) const;
+    // Records of one writer usually repeat their headers. False without their raw bytes.
+    bool repeats_headers_of(const message& previous) const;
 
-    // Headers as the client has them, and how they are read; null when there are none.
+    // Headers as the client has them; null when there are none. Without `parse`, `data` is an array
+    // of `count` headers.
     struct native_headers {
         const void* data = nullptr;
         std::size_t size = 0;

@@ -26,13 +26,14 @@ inline std::span<const data::record_header> record_headers(std::span<const heade
 }
 
 inline data::topic_record topic_record_of(const message& from, data::arena& memory) {
+    std::vector<header> storage;
     return {.topic = from.topic,
             .partition = from.partition,
             .offset = from.offset,
             .timestamp_ms = from.timestamp_ms,
             .key = optional_text(from.key),
             .value = optional_text(from.value),
-            .headers = record_headers(from.headers(), memory)};
+            .headers = record_headers(from.headers(storage), memory)};
 }
 
 // The key decides its partition.

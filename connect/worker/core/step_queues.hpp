@@ -16,8 +16,8 @@ struct queued_record {
     std::int64_t offset = 0;
     record_order order = {};
     std::size_t size = 0;
-    std::unique_ptr<std::byte[]> content = {};  // the driver's
-    bool is_loading = false;                    // set by take()
+    std::shared_ptr<const void> content = {};  // the driver's
+    bool is_loading = false;                   // set by take()
     record_order barrier = {};
 };
 

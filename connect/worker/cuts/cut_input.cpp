@@ -194,8 +194,13 @@ read_result cut_input::take_messages() {
         if (queue == nullptr && side_ != nullptr)
             side_bytes_ += side_->on_messages(name, messages_, begin, end);
         if (queue == nullptr || queue->is_suspended) return;
-        for (auto index = begin; index < end && !queue->is_suspended; ++index)
-            queues_.push(*queue, copy_message(messages_.at(index), queue->topic));
+        for (std::span rest(&messages_.at(begin), end - begin);
+             !rest.empty() && !queue->is_suspended;) {
+            auto copies = copy_messages(rest, queue->topic);
+            rest = rest.subspan(copies.size());
+            for (auto& each : copies)
+                queues_.push(*queue, std::move(each));
+        }
         if (queue->is_suspended) suspended.push_back({name.first, name.second});
     });
     messages_.clear();

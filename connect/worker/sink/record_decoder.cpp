@@ -206,32 +206,36 @@ void record_decoder::warn_if_avro(const weir_value& value) {
                    message_->offset, why);
 }
 
+// Returns false if the header is passed to the sink.
+bool record_decoder::take_own_header(const kafka::header& header) {
+    if (header.key == data::types_header) {
+        types_headers_.push_back({header.key, text_or_none(bytes_value(header.value))});
+        return true;
+    }
+    for (auto* side : {&key_, &value_}) {
+        if (!side->has_registry || header.key != converters::schema_header_name(side->is_key))
+            continue;
+        side->schema_header = base::as_text(header.value.value_or(base::bytes_view()));
+        return true;
+    }
+    return header.key == data::order_header;
+}
+
 void record_decoder::set_headers(const kafka::message& from, weir_record& into) {
-    auto headers = from.headers();
+    std::vector<kafka::header> storage;
+    const auto headers = from.headers(storage);
     types_headers_.clear();
     key_.schema_header = value_.schema_header = {};
-    std::erase_if(headers, [&](const auto& each) {
-        for (auto* side : {&key_, &value_}) {
-            if (!side->has_registry || each.key != converters::schema_header_name(side->is_key))
-                continue;
-            side->schema_header = base::as_text(each.value.value_or(base::bytes_view()));
-            return true;
-        }
-        if (each.key != data::types_header) return each.key == data::order_header;
-        types_headers_.push_back({each.key, text_or_none(bytes_value(each.value))});
-        return true;
-    });
-    if (headers.empty()) return;
-    const auto made = memory_.take_array<weir_header>(headers.size());
-    for (std::size_t index = 0; index < headers.size(); ++index) {
-        const auto& each = headers[index];
+    std::span<weir_header> made;
+    for (const auto& each : headers) {
+        if (take_own_header(each)) continue;
+        if (made.empty()) made = memory_.take_array<weir_header>(headers.size());
         auto value = bytes_value(each.value);
         const bool as_text = value_.form != WEIR_FORM_BYTES && each.value;
         if (as_text && base::is_utf8(data::text(value))) value.kind = WEIR_STRING;
-        made[index] = {.key = data::text_of(each.key), .value = value};
+        made[into.header_count++] = {.key = data::text_of(each.key), .value = value};
     }
     into.headers = made.data();
-    into.header_count = static_cast<std::uint32_t>(made.size());
 }
 
 [[gnu::cold]] record_decoder::decoded record_decoder::failure(const part& of,

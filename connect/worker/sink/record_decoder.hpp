@@ -77,6 +77,7 @@ class record_decoder {
     bool is_captured(const kafka::message& from);
     void set_key_row(weir_value& key);
     void set_rows(const kafka::message& from, const weir_value* original, weir_record& into);
+    bool take_own_header(const kafka::header& header);
     void set_headers(const kafka::message& from, weir_record& into);
     decoded transformed(const kafka::message& from, weir_record record);
     decoded attempt(const kafka::message& from);

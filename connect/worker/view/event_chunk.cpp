@@ -1,23 +1,10 @@
 #include "connect/worker/view/event_chunk.hpp"
 
 #include <algorithm>
-#include <cstring>
 
 #include "connect/kafka/record_views.hpp"
 
 namespace weir::connect::worker {
-namespace {
-
-// Records of one writer usually repeat their headers, which are then parsed and stored once.
-bool repeats_headers(const kafka::message& message, const kafka::message& previous) {
-    const auto& own = message.native;
-    const auto& other = previous.native;
-    if (own.data == nullptr) return other.data == nullptr;
-    return own.size > 0 && own.size == other.size &&
-           std::memcmp(own.data, other.data, own.size) == 0;
-}
-
-}  // namespace
 
 event_chunk::event_chunk(std::span<const kafka::message> messages, std::string_view topic) {
     struct header_change {
@@ -28,7 +15,7 @@ event_chunk::event_chunk(std::span<const kafka::message> messages, std::string_v
     for (std::size_t index = 0; index < messages.size(); ++index) {
         const auto& each = messages[index];
         bytes_ += (each.key ? each.key->size() : 0) + (each.value ? each.value->size() : 0);
-        if (index > 0 && repeats_headers(each, messages[index - 1])) continue;
+        if (index > 0 && each.repeats_headers_of(messages[index - 1])) continue;
         const auto headers = each.headers();
         changes.push_back({index, headers.size()});
         for (const auto& [key, value] : headers) {

@@ -157,8 +157,7 @@ class cut_world {
         for (auto offset = queue.fetched; offset < end; ++offset) {
             const auto& [of, order] = logs_[name][static_cast<std::size_t>(offset)];
             if (!of || of->is_aborted) continue;
-            auto content = std::make_unique<std::byte[]>(1);
-            content[0] = static_cast<std::byte>(std::stoi(name.first) * 3 + name.second);
+            auto content = std::make_shared<int>(std::stoi(name.first) * 3 + name.second);
             queues_.push(queue, {offset, order, 1, std::move(content)});
         }
         queues_.reach(name, end);
@@ -201,7 +200,7 @@ class cut_world {
         }
     }
     void apply(const queued_record& record) {
-        const auto place = static_cast<int>(record.content[0]);
+        const auto place = *static_cast<const int*>(record.content.get());
         const auto topic = std::to_string(place / 3);
         auto& of = *logs_[{topic, place % 3}][static_cast<std::size_t>(record.offset)].of;
         ++of.taken;
