@@ -102,6 +102,7 @@ database_result<server_facts> read_server_facts(sql_session& on) {
     out.block_size = row.number<std::int64_t>("block_size", 8192);
     out.synchronous_standbys = row.text("standbys");
     out.pooled = row.number<std::int32_t>("pid") != on.process();
+    if (out.pooled) on.avoid_prepared_statements();
     out.system_id =
         number_or_zero(on, "SELECT system_identifier AS value FROM pg_control_system()");
     out.timeline = static_cast<std::uint32_t>(

@@ -25,6 +25,9 @@ inline std::string sql_name(const relation& table) {
 
 // As a parameter of the type oid[].
 std::string oid_array(const std::vector<oid>& ids);
+// Runs a query whose only parameter, written $1::oid[], is such an array.
+database_result<std::vector<named_row>> query_tables(sql_session& on, std::string sql,
+                                                     const std::string& ids);
 
 struct server_facts {
     std::int32_t version = 0;     // 150018

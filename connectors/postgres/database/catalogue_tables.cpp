@@ -90,12 +90,13 @@ listed_table listed_from(const named_row& row) {
 using tables_by_id = std::unordered_map<oid, table_facts*>;
 
 database_result<void> read_sizes(sql_session& on, const string& ids, const tables_by_id& into) {
-    const auto got = on.query(
-        "SELECT c.oid, pg_relation_size(c.oid) AS bytes, "
-        "pg_relation_size(c.oid) / current_setting('block_size')::int8 AS pages, "
-        "pg_relation_filenode(c.oid) AS file "
-        "FROM pg_class c WHERE c.oid = ANY ($1::oid[]) AND c.relkind = 'r'",
-        {ids});
+    const auto got =
+        query_tables(on,
+                     "SELECT c.oid, pg_relation_size(c.oid) AS bytes, "
+                     "pg_relation_size(c.oid) / current_setting('block_size')::int8 AS pages, "
+                     "pg_relation_filenode(c.oid) AS file "
+                     "FROM pg_class c WHERE c.oid = ANY ($1::oid[]) AND c.relkind = 'r'",
+                     ids);
     if (!got) return std::unexpected(got.error());
     for (const auto& row : *got) {
         const auto found = into.find(row.number<oid>("oid"));
@@ -108,7 +109,8 @@ database_result<void> read_sizes(sql_session& on, const string& ids, const table
 }
 
 database_result<void> read_columns(sql_session& on, const string& ids, const tables_by_id& into) {
-    const auto got = on.query(
+    const auto got = query_tables(
+        on,
         "SELECT a.attrelid, a.attname, a.atttypid, a.atttypmod, a.attnotnull, a.attnum, "
         "coalesce(d.xmin, a.xmin) AS xmin, a.atthasmissing, c.relfilenode, c.reltoastrelid, " +
             string(collation_column) +
@@ -123,7 +125,7 @@ database_result<void> read_columns(sql_session& on, const string& ids, const tab
             "LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum "
             "WHERE a.attrelid = ANY ($1::oid[]) AND a.attnum > 0 AND NOT a.attisdropped "
             "ORDER BY a.attrelid, a.attnum",
-        {ids});
+        ids);
     if (!got) return std::unexpected(got.error());
     for (const auto& row : *got) {
         const auto found = into.find(row.number<oid>("attrelid"));
@@ -164,7 +166,8 @@ database_result<void> read_columns(sql_session& on, const string& ids, const tab
 // The enums and composite types in each table's columns, also within arrays, domains, ranges and
 // other composite types. Their labels and attributes decide the text of stored values.
 database_result<void> read_labels(sql_session& on, const string& ids, const tables_by_id& into) {
-    const auto got = on.query(
+    const auto got = query_tables(
+        on,
         "WITH RECURSIVE down(attrelid, id) AS (SELECT attrelid, atttypid FROM pg_attribute WHERE "
         "attrelid = ANY ($1::oid[]) AND atttypid >= 16384 UNION SELECT down.attrelid, part.id "
         "FROM down JOIN pg_type n ON n.oid = down.id, " +
@@ -176,7 +179,7 @@ database_result<void> read_labels(sql_session& on, const string& ids, const tabl
             "END "
             "FROM down JOIN pg_type t ON t.oid = id "
             "JOIN pg_attribute a ON a.attrelid = typrelid AND attnum > 0 ORDER BY 1, 3",
-        {ids});
+        ids);
     if (!got) return std::unexpected(got.error());
     for (const auto& row : *got) {
         auto& table = *into.at(row.number<oid>("attrelid"));
@@ -195,11 +198,12 @@ database_result<void> read_labels(sql_session& on, const string& ids, const tabl
 // A rewrite also builds each index again, whereas other DDL writes only the table's own row.
 database_result<void> read_file_writers(sql_session& on, const string& ids,
                                         const tables_by_id& into) {
-    const auto got = on.query(
+    const auto got = query_tables(
+        on,
         "SELECT c.oid, coalesce((SELECT x.xmin FROM pg_index JOIN pg_class x ON x.oid = indexrelid "
         "WHERE indrelid = c.oid ORDER BY x.oid LIMIT 1), c.xmin) AS xmin FROM pg_class c "
         "WHERE c.oid = ANY ($1::oid[]) AND c.relfilenode NOT IN (0, c.oid)",
-        {ids});
+        ids);
     if (!got) return std::unexpected(got.error());
     for (const auto& row : *got)
         into.at(row.number<oid>("oid"))->file_written_by = row.number<std::uint32_t>("xmin");
@@ -207,7 +211,8 @@ database_result<void> read_file_writers(sql_session& on, const string& ids,
 }
 
 database_result<void> read_ancestors(sql_session& on, const string& ids, const tables_by_id& into) {
-    const auto got = on.query(
+    const auto got = query_tables(
+        on,
         "WITH RECURSIVE up(id, above, depth) AS (SELECT inhrelid, inhparent, 1 FROM pg_inherits "
         "WHERE inhrelid = ANY ($1::oid[]) UNION SELECT up.id, i.inhparent, depth + 1 FROM up "
         "JOIN pg_inherits i ON i.inhrelid = up.above) "
@@ -225,7 +230,7 @@ database_result<void> read_ancestors(sql_session& on, const string& ids, const t
         "FROM (SELECT id, above, min(depth) AS depth FROM up GROUP BY 1, 2) up JOIN pg_class c ON "
         "c.oid = up.above "
         "JOIN pg_namespace n ON n.oid = c.relnamespace ORDER BY c.oid",
-        {ids});
+        ids);
     if (!got) return std::unexpected(got.error());
     for (const auto& row : *got) {
         auto& above = into.at(row.number<oid>("id"))->ancestors.emplace_back();
@@ -283,7 +288,8 @@ void mark_keys(table_facts& table) {
 // The first unique index is Debezium's: one that the table is clustered by, then by name. One of
 // some rows or of expressions does not tell all rows apart.
 database_result<void> read_keys(sql_session& on, const string& ids, const tables_by_id& into) {
-    const auto got = on.query(
+    const auto got = query_tables(
+        on,
         "SELECT i.indrelid, i.indisprimary, i.indisreplident, a.attname, i.indisunique AND "
         "i.indisvalid AND i.indpred IS NULL AND i.indexprs IS NULL AS is_unique, "
         "i.indexrelid, i.indimmediate, x.relname, x.relfilenode, coalesce((SELECT min(c.oid) "
@@ -295,7 +301,7 @@ database_result<void> read_keys(sql_session& on, const string& ids, const tables
         "WHERE i.indrelid = ANY ($1::oid[]) AND (i.indisunique OR i.indisreplident) "
         "AND k.place <= i.indnkeyatts "
         "ORDER BY i.indrelid, i.indisclustered DESC, x.relname, k.place",
-        {ids});
+        ids);
     if (!got) return std::unexpected(got.error());
     std::unordered_map<oid, oid> first_unique;  // by table
     for (const auto& row : *got) {
@@ -354,6 +360,17 @@ database_result<void> read_details(sql_session& on, std::vector<table_facts>& ta
 
 }  // namespace
 
+// A stream asks about each table alone, and planning takes several times as long as running. The
+// server keeps a plan only if it knows that the array is this short.
+database_result<std::vector<named_row>> query_tables(sql_session& on, string sql,
+                                                     const string& ids) {
+    if (ids.contains(',') || ids == "{}") return on.query(sql, {ids});
+    constexpr std::string_view array = "$1::oid[]";
+    for (auto at = sql.find(array); at != string::npos; at = sql.find(array, at))
+        sql.replace(at, array.size(), "ARRAY[$1::oid]");
+    return on.query_prepared(sql, {ids.substr(1, ids.size() - 2)});
+}
+
 string oid_array(const std::vector<oid>& ids) {
     return "{" + base::join(ids, ",", [](oid each) { return std::to_string(each); }) + "}";
 }
@@ -390,9 +407,9 @@ database_result<std::vector<table_facts>> read_tables(sql_session& on,
 }
 
 database_result<std::optional<table_facts>> read_table(sql_session& on, oid id) {
-    const auto got = on.query("SELECT " + string(table_columns) + string(links_column) +
-                                  string(table_sources) + "AND c.oid = $1::oid",
-                              {std::to_string(id)});
+    const auto got = on.query_prepared("SELECT " + string(table_columns) + string(links_column) +
+                                           string(table_sources) + "AND c.oid = $1::oid",
+                                       {std::to_string(id)});
     if (!got) return std::unexpected(got.error());
     if (got->empty()) return std::nullopt;
     std::vector<table_facts> out = {std::move(listed_from(got->front()).facts)};

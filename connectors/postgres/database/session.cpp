@@ -72,6 +72,7 @@ struct sql_session::state {
     pqxx::nontransaction work;
     std::optional<database_error> statement_error;  // the first of the current call
     std::map<std::string, std::string> prepared;    // names by SQL text
+    bool prepares = true;
 
     std::mutex mutex;
     int socket = -1;  // a duplicate, because libpq closes its own when the connection breaks
@@ -176,7 +177,7 @@ database_result<std::vector<named_row>> sql_session::query(const std::string& sq
 database_result<std::vector<named_row>> sql_session::query_prepared(
     const std::string& sql, const parameter_list& parameters) {
     auto& names = state_->prepared;
-    if (names.size() >= prepared_statements_max && !names.contains(sql))
+    if (!state_->prepares || (names.size() >= prepared_statements_max && !names.contains(sql)))
         return query(sql, parameters);
     return state::rows_of(state_->run([&] {
         auto& name = names[sql];
@@ -186,6 +187,10 @@ database_result<std::vector<named_row>> sql_session::query_prepared(
         }
         return state_->work.exec_prepared(name, pqxx::prepare::make_dynamic_params(parameters));
     }));
+}
+
+void sql_session::avoid_prepared_statements() {
+    state_->prepares = false;
 }
 
 // stream_to takes only tuples of fixed types.

@@ -52,7 +52,7 @@ WHERE sql IS NOT NULL ORDER BY kind, name COLLATE "C")";
 }  // namespace
 
 database_result<parts_by_table> read_table_parts(sql_session& on, const std::vector<oid>& tables) {
-    const auto found = on.query(parts_query, {oid_array(tables)});
+    const auto found = query_tables(on, parts_query, oid_array(tables));
     if (!found) return std::unexpected(found.error());
     parts_by_table out;
     for (const auto each : tables)

@@ -30,6 +30,7 @@ SELECT c.oid, c.relkind IN ('r', 'p') AS is_table, c.relhasrules, quote_ident(cu
 FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
 WHERE nspname = $1 AND relname = $2 AND c.relkind IN ('r', 'p', 'v', 'f'))";
 
+// Without LIMIT, the planner would scan pg_type for each column.
 constexpr auto target_columns_query = R"(
 SELECT a.attname, a.attnotnull, a.attgenerated <> '' AS is_generated, a.attidentity, b.modifier,
   a.attnum, a.atthasdef OR a.attidentity <> '' OR a.atttypid <> t.oid AS has_default,
@@ -53,7 +54,8 @@ FROM pg_attribute a
 CROSS JOIN LATERAL (
   WITH RECURSIVE chain(type, modifier) AS (
     SELECT a.atttypid, a.atttypmod UNION ALL
-    SELECT typbasetype, typtypmod FROM chain JOIN pg_type ON oid = type AND typtype = 'd')
+    SELECT d.* FROM chain, LATERAL (
+      SELECT typbasetype, typtypmod FROM pg_type WHERE oid = type AND typtype = 'd' LIMIT 1) d)
   SELECT * FROM chain) b
 JOIN pg_type t ON t.oid = b.type AND t.typtype <> 'd'
 LEFT JOIN pg_type e ON e.oid = t.typelem AND e.typarray = t.oid

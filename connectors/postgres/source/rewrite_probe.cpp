@@ -4,8 +4,9 @@ namespace weir::connectors::postgres {
 namespace {
 
 constexpr std::size_t probed_tables_max = 1000;
+// The subquery hides the array from the planner, which then keeps its plan.
 constexpr auto files_expression =
-    "(SELECT sum(relfilenode::int8) FROM pg_class WHERE oid = ANY ($2::oid[]))";
+    "(SELECT sum(relfilenode::int8) FROM pg_class WHERE oid = ANY ((SELECT $2::oid[])::oid[]))";
 
 }  // namespace
 
