@@ -1,23 +1,79 @@
 #include "connectors/postgres/sink/reduction.hpp"
 
 #include <algorithm>
-#include <string>
-#include <unordered_map>
+#include <bit>
+#include <functional>
 #include <utility>
 
 namespace weir::connectors::postgres {
 namespace {
 
+// A number for each row, by its key or, without a key, by all its cells. References stay valid.
+class row_index {
+  public:
+    row_index(std::span<const std::size_t> key, std::size_t rows_max)
+        : key_(key), places_(std::bit_ceil(2 * rows_max + 1)) {
+        entries_.reserve(rows_max);
+    }
+
+    // reduced_batch::none for a new row.
+    std::size_t& operator[](sink_row row) {
+        const auto hash = hash_of(row);
+        for (auto at = hash;; ++at) {
+            auto& place = places_[at & (places_.size() - 1)];
+            if (place == 0) {
+                place = static_cast<std::uint32_t>(entries_.size() + 1);
+                return entries_.emplace_back(row, hash, reduced_batch::none).number;
+            }
+            auto& known = entries_[place - 1];
+            if (known.hash == hash && is_same(known.row, row)) return known.number;
+        }
+    }
+
+  private:
+    struct entry {
+        sink_row row;
+        std::size_t hash;
+        std::size_t number;
+    };
+
+    std::size_t size_of(sink_row row) const { return key_.empty() ? row.size() : key_.size(); }
+    const sink_cell& cell_of(sink_row row, std::size_t index) const {
+        return row[key_.empty() ? index : key_[index]];
+    }
+    std::size_t hash_of(sink_row row) const {
+        std::size_t out = 0;
+        for (std::size_t index = 0; index < size_of(row); ++index) {
+            const auto& cell = cell_of(row, index);
+            out = out * 1'000'003 + std::hash<std::string_view>()(cell.text()) +
+                  static_cast<std::size_t>(cell.is);
+        }
+        return out;
+    }
+    bool is_same(sink_row left, sink_row right) const {
+        if (size_of(left) != size_of(right)) return false;
+        for (std::size_t index = 0; index < size_of(left); ++index) {
+            const auto& ours = cell_of(left, index);
+            const auto& theirs = cell_of(right, index);
+            if (ours.is != theirs.is || ours.text() != theirs.text()) return false;
+        }
+        return true;
+    }
+
+    std::span<const std::size_t> key_;
+    std::vector<std::uint32_t> places_;  // an index into entries_ plus 1, or 0
+    std::vector<entry> entries_;
+};
+
 class batch_reducer {
   public:
     batch_reducer(std::span<const row_write> writes, const reduction_rules& rules,
                   connect::data::arena& memory)
-        : writes_(writes), rules_(rules), memory_(memory) {}
+        : writes_(writes), rules_(rules), memory_(memory), slots_(rules.key, 2 * writes.size()) {}
 
     reduced_batch run() {
         out_.previous.assign(writes_.size(), none);
         out_.changes.reserve(writes_.size());
-        by_identity_.reserve(writes_.size());
         for (std::size_t index = 0; index < writes_.size(); ++index) {
             if (rules_.key.empty())
                 add_keyless(index);
@@ -29,19 +85,6 @@ class batch_reducer {
 
   private:
     static constexpr auto none = reduced_batch::none;
-
-    // The change with this key, or without a key the latest one with these cells.
-    std::size_t& slot_of(sink_row row) {
-        identity_.clear();
-        const auto add = [&](const sink_cell& cell) {
-            // Postgres's text has no NUL.
-            identity_.append(cell.text()).append({'\0', static_cast<char>(cell.is)});
-        };
-        for (const auto column : rules_.key)
-            add(row[column]);
-        if (rules_.key.empty()) std::ranges::for_each(row, add);
-        return by_identity_.try_emplace(memory_.copy(identity_), none).first->second;
-    }
 
     sink_row laid_over(const row_write& write, sink_row earlier) {
         if (std::ranges::none_of(write.after, &sink_cell::is_kept)) return write.after;
@@ -63,9 +106,9 @@ class batch_reducer {
 
     void add_keyed(std::size_t index) {
         const auto& write = writes_[index];
-        if (write.after.empty()) return store(slot_of(write.before), {.place = write.before});
-        auto& slot = slot_of(write.after);
-        auto& from = write.before.empty() ? slot : slot_of(write.before);
+        if (write.after.empty()) return store(slots_[write.before], {.place = write.before});
+        auto& slot = slots_[write.after];
+        auto& from = write.before.empty() ? slot : slots_[write.before];
         const bool moves = &from != &slot;
         net_change change{.place = write.after,
                           .origin = moves ? write.before : write.after,
@@ -94,7 +137,7 @@ class batch_reducer {
         const auto& write = writes_[index];
         auto change = none;
         if (!write.before.empty()) {
-            auto& equal = slot_of(write.before);
+            auto& equal = slots_[write.before];
             change = equal;
             if (equal != none) equal = next_equal_[equal];
         }
@@ -105,16 +148,15 @@ class batch_reducer {
         }
         out_.changes[change].after = write.after;
         out_.changes[change].last_write = index;
-        if (!write.after.empty()) next_equal_[change] = std::exchange(slot_of(write.after), change);
+        if (!write.after.empty()) next_equal_[change] = std::exchange(slots_[write.after], change);
     }
 
     std::span<const row_write> writes_;
     const reduction_rules& rules_;
     connect::data::arena& memory_;
     reduced_batch out_;
-    std::unordered_map<std::string_view, std::size_t> by_identity_;
+    row_index slots_;  // the change with a key, or without a key the latest one with these cells
     std::vector<std::size_t> next_equal_;  // by change: a stack of the equal rows without a key
-    std::string identity_;
 };
 
 }  // namespace

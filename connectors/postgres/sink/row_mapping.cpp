@@ -5,6 +5,7 @@
 
 #include "base/json/scanner.hpp"
 #include "base/text/ascii.hpp"
+#include "base/text/equal.hpp"
 #include "base/text/utf8.hpp"
 
 namespace weir::connectors::postgres {
@@ -118,7 +119,7 @@ void row_mapping::set_members(std::span<sink_cell> row, const weir_value& object
     auto next = members_.begin();
     for (std::size_t index = 0; index < pairs.size(); index += 2) {
         const auto name = data::text(pairs[index]);
-        auto found = next != members_.end() && next->name == name
+        auto found = next != members_.end() && base::equal_names(next->name, name)
                          ? next
                          : std::ranges::find(members_, name, &member::name);
         // Without types, the members are named after the table's columns.

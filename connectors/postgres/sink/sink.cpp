@@ -14,6 +14,33 @@ bool has_events(std::span<const weir_record> records) {
     });
 }
 
+void prefetch(const void* data, std::size_t size) {
+    constexpr std::size_t line_bytes = 64;
+    constexpr std::size_t bytes_max = 2048;
+    for (std::size_t at = 0; at < std::min(size, bytes_max); at += line_bytes)
+        __builtin_prefetch(static_cast<const char*>(data) + at);
+}
+
+void prefetch(const weir_value& value) {
+    if (value.kind == WEIR_BYTES) return prefetch(value.of.data, value.count);
+    if (value.kind == WEIR_MAP || value.kind == WEIR_STRUCT)
+        prefetch(value.of.items, connect::data::items(value).size_bytes());
+}
+
+// Another thread has parsed the records, so they are not in this core's cache. Each level of their
+// values is requested one record before it is read.
+void prefetch_following(std::span<const weir_record> records) {
+    if (records.size() <= 3) return;
+    for (const auto part : {&weir_record::key, &weir_record::value}) {
+        prefetch(records[3].*part);
+        const connect::data::row_form form(records[2].*part);
+        for (const auto* each : {&form.bytes(), &form.row(), &form.event()})
+            prefetch(*each);
+    }
+    const auto& event = connect::data::row_form(records[1].value).event();
+    if (const auto* source = connect::data::find_field(event, "source")) prefetch(*source);
+}
+
 // `lost` has a condition for each row of the table `offsets` that cannot be resumed. Without one,
 // the advice deletes all of the sink's rows.
 std::string gap_advice(const std::set<std::string>& lost, const sink_options& options) {
@@ -168,6 +195,7 @@ database_result<void> postgres_sink::write(std::span<const weir_record> records)
     if (done && has_events(records)) done = database_.defer_constraints();
     if (!done) return done;
     for (std::size_t index = 0; index < records.size(); ++index) {
+        prefetch_following(records.subspan(index));
         auto added = router_.add(records[index], index);
         if (added) continue;
         if (added.error().sqlstate != bad_record_state) return added;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/text/equal.hpp"
 #include "base/text/lists.hpp"
 #include "connectors/postgres/sink/column_history.hpp"
 #include "connectors/postgres/sink/evolution.hpp"
@@ -145,8 +146,8 @@ database_result<table_feed*> table_set::feed_for(const record_origin& origin, bo
     table_feed* feed = nullptr;
     for (auto& each : feeds_of(origin.topic)) {
         const auto& source = each.stored.source;
-        if (each.has_events == has_events && source.table == origin.table &&
-            source.schema == origin.schema)
+        if (each.has_events == has_events && base::equal_names(source.table, origin.table) &&
+            base::equal_names(source.schema, origin.schema))
             feed = &each;
     }
     if (feed == nullptr) {

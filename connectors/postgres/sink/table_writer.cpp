@@ -273,9 +273,11 @@ void table_writer::insert_missing(const row_list& rows) {
 void table_writer::send(row_action action, const row_list& rows) {
     std::map<std::string, row_list> groups;
     std::string layout;
+    auto last = groups.end();
     for (const auto& row : rows) {
         set_layout(layout, row, run_->key);
-        groups[layout].push_back(row);
+        if (last == groups.end() || last->first != layout) last = groups.try_emplace(layout).first;
+        last->second.push_back(row);
     }
     for (const auto& [unused, group] : groups) {
         if (!error_) send_group(action, group);
@@ -311,8 +313,10 @@ void table_writer::send_group(row_action action, const row_list& rows) {
             batch_.changes.at(row.number<std::size_t>("n")).place = place;
             continue;
         }
-        for (const auto& number : row.array("found"))
-            found_.at(number_from<std::size_t>(number)) = true;
+        for (auto rest = row.text("found"); rest.size() > 1;) {
+            rest.remove_prefix(1);  // the brace or a comma
+            if (const auto number = base::take_number<std::size_t>(rest)) found_.at(*number) = true;
+        }
     }
 }
 

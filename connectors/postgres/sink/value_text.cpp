@@ -117,7 +117,10 @@ bool has_offset(std::string_view iso) {
 bool is_verbatim(const weir_value& value, value_source from, const target_column& to) {
     if (value.kind == WEIR_JSON)
         return to.family == type_family::number || to.family == type_family::decimal;
-    if (value.kind != WEIR_STRING || to.family == type_family::jsonb) return false;
+    if (value.kind != WEIR_STRING) return false;
+    // Without a backslash, JSON has no escaped NUL.
+    if (to.family == type_family::jsonb && (!from.is_exact || data::text(value).contains('\\')))
+        return false;
     const bool is_plain =
         from.is_exact || (to.family == type_family::other && is_one_of(from.is, "su?"));
     return is_plain && !data::text(value).contains('\0');
@@ -142,16 +145,25 @@ value_source debezium_encoding(const target_column& column, bool assumes_default
     return {encoding::decimal, static_cast<std::int16_t>(digits->scale)};
 }
 
-void append_element(std::string& out, std::string_view text) {
-    out += '"';
+char* write_element(std::string_view text, char* out) {
+    *out++ = '"';
     while (true) {
-        const auto plain = base::json::plain_size(text.data(), text.size());
-        out.append(text.substr(0, plain));
+        const auto plain = base::json::copy_plain(text.data(), text.size(), out);
+        out += plain;
         if (plain == text.size()) break;
-        out += {'\\', text[plain]};
+        *out++ = '\\';
+        *out++ = text[plain];
         text.remove_prefix(plain + 1);
     }
-    out += '"';
+    *out++ = '"';
+    return out;
+}
+
+void append_element(std::string& out, std::string_view text) {
+    const auto size = out.size();
+    out.resize_and_overwrite(size + 2 * text.size() + 2, [&](char* begin, std::size_t) {
+        return write_element(text, begin + size) - begin;
+    });
 }
 
 std::expected<std::string_view, std::string_view> value_writer::text_of(const weir_value& value,

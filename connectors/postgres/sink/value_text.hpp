@@ -21,6 +21,8 @@ value_source debezium_encoding(const target_column& column, bool assumes_default
 
 // Appends the text in double quotes, as an element of an array or an hstore.
 void append_element(std::string& out, std::string_view text);
+// Writes the element to `out`, at most twice its size plus 2 bytes, and returns the end.
+char* write_element(std::string_view text, char* out);
 
 // Replaces each NUL character, which Postgres cannot store, by U+FFFD.
 std::string without_nuls(std::string_view text);
