@@ -56,7 +56,7 @@ bool is_variable_decimal(const value& of) {
 template <class Word>
 bool copy_ends(std::string_view text, char* out) {
     std::array<Word, 16 / sizeof(Word)> words;
-    std::memcpy(words.data(), text.data(), sizeof(Word));
+    std::memcpy(words.data(), text.begin(), sizeof(Word));
     std::memcpy(out, words.data(), sizeof(Word));
     Word last = 0;
     std::memcpy(&last, text.data() + text.size() - sizeof(Word), sizeof(Word));

@@ -57,7 +57,7 @@ class key_filter {
         constexpr std::uint64_t factor = 0x9e3779b97f4a7c15ULL;
         std::uint64_t hash = key.size();
         for (; key.size() >= 4; key.remove_prefix(4))
-            hash = (std::rotl(hash, 32) ^ load<std::uint32_t>(key.data())) * factor;
+            hash = (std::rotl(hash, 32) ^ load<std::uint32_t>(key.begin())) * factor;
         for (const char each : key)
             hash = (std::rotl(hash, 32) ^ static_cast<unsigned char>(each)) * factor;
         hash >>= 55U;
@@ -335,7 +335,7 @@ bool plain_json_reader::read(std::string_view text, json_numbers numbers, data::
     std::array<value, open_items_max> stack;
     const auto* const end = text.data() + text.size();
     document_reader reader(end, numbers, memory, stack.data() + stack.size(), *layouts_);
-    if (reader.read_container(text.data(), out, stack.data(), 0) != end) return false;
+    if (reader.read_container(text.begin(), out, stack.data(), 0) != end) return false;
     return is_short_ascii(text) || is_utf8(text);
 }
 

@@ -91,7 +91,8 @@ TEST(plain_json, random_documents_have_the_value_of_the_general_reader) {
 TEST(plain_json, repeated_keys_are_left_to_the_general_reader) {
     plain_json_reader reader;
     for (const std::string key : {"", "a", "ab", "abc", "abcd", "a_longer_name"}) {
-        const auto text = R"({")" + key + R"(":1,"other":{"x":2}, ")" + key + R"(" :3})";
+        std::string text = R"({")";
+        text.append(key).append(R"(":1,"other":{"x":2}, ")").append(key).append(R"(" :3})");
         EXPECT_FALSE(agrees_with_general_reader(reader, text, json_numbers::typed)) << text;
     }
     EXPECT_FALSE(agrees_with_general_reader(reader, R"({"a":1,"\u0061":2})", json_numbers::typed));

@@ -45,7 +45,7 @@ TEST(queued_message, copies_keep_their_own_values_headers_and_order) {
         auto& added = messages.emplace_back();
         added.offset = static_cast<std::int64_t>(index);
         if (index % 11 != 0)
-            added.value = base::as_bytes(texts.emplace_back(index == 99 ? 100'000 : index, 'v'));
+            added.value = base::as_bytes(texts.emplace_back(index == 100 ? 100'000 : index, 'v'));
         const auto& native = texts.emplace_back(headers[index % headers.size()]);
         if (!native.empty())
             added.native = {
@@ -59,7 +59,7 @@ TEST(queued_message, copies_keep_their_own_values_headers_and_order) {
                           std::back_inserter(copies));
     }
     EXPECT_GT(blocks, 3U);
-    EXPECT_EQ(copies[99].content.use_count(), 1) << "a large message shares its block";
+    EXPECT_EQ(copies[100].content.use_count(), 1) << "a large message shares its block";
     for (auto& each : texts)
         std::ranges::fill(each, '?');
     for (std::size_t index = 0; index < copies.size(); ++index) {
