@@ -57,25 +57,6 @@ keyless_row keyless_row_of(const weir_record& event) {
             .begins_load = has_header(event, data::keyless_load_header)};
 }
 
-// As source_member(), but in one pass, because it runs for each event.
-record_origin origin_of_event(const weir_record& record) {
-    record_origin out{.topic = data::view(record.topic)};
-    const auto* source = data::find_field(row_form(record.value).event(), "source");
-    if (source == nullptr || source->kind != WEIR_MAP) return out;
-    const auto pairs = data::items(*source);
-    for (std::size_t index = 0; index < pairs.size(); index += 2) {
-        const auto name = data::text(pairs[index]);
-        auto* const wanted = name == "schema"  ? &out.schema
-                             : name == "table" ? &out.table
-                                               : nullptr;
-        const auto& value = pairs[index + 1];
-        if (wanted != nullptr && wanted->empty() &&
-            (value.kind == WEIR_STRING || value.kind == WEIR_JSON))
-            *wanted = data::text(value);
-    }
-    return out;
-}
-
 std::unexpected<database_error> lacks_old_row() {
     return bad_record(
         "the event has neither a key nor the old row; set REPLICA IDENTITY FULL in the source");
@@ -123,7 +104,9 @@ database_result<void> record_router::add_event(const weir_record& record, std::s
     const row_form value(record.value);
     const auto op = value.op();
     if (op == 'm') return release(topic);
-    const auto feed = tables_.feed_for(origin_of_event(record), true);
+    const auto feed = tables_.feed_for(
+        {data::view(record.topic), source_member(record, "schema"), source_member(record, "table")},
+        true);
     const bool completes_move =
         topic.held && op == 'c' && feed == topic.held->feed &&
         has_header(record, "__debezium.oldkey") &&
