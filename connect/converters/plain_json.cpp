@@ -72,7 +72,7 @@ class key_filter {
     std::array<std::uint64_t, 8> words_ = {};
 };
 
-// For a short text, this is several times as fast as a call of is_utf8().
+// Avoids the call of is_utf8() for a short document, such as the key of a record.
 bool is_short_ascii(std::string_view text) {
     constexpr std::size_t size_max = 64;
     if (text.size() > size_max || text.size() < 8) return false;

@@ -14,7 +14,7 @@ std::size_t size_or_zero(const std::optional<base::bytes_view>& bytes) {
     return bytes ? bytes->size() : 0;
 }
 
-// The headers of consecutive messages, which the block has once.
+// Headers that consecutive messages share. The block stores them once.
 struct header_run {
     std::size_t first_message = 0;
     std::size_t count = 0;
@@ -60,7 +60,7 @@ std::vector<core::queued_record> copy_messages(std::span<const kafka::message> f
         const auto own_size = sizeof each + size_or_zero(each.key) + size_or_zero(each.value);
         const auto run_size = run.count * sizeof(kafka::header) + run.bytes;
         const auto added_size = own_size + (begins_run ? run_size : 0);
-        // A large message has its own block, which a small one that waits does not keep in memory.
+        // A large message gets its own block. Otherwise a queued small one would keep it in memory.
         if (index > 0 && size + added_size > block_bytes_max) {
             if (begins_run) headers.resize(headers.size() - run.count);
             break;
@@ -98,7 +98,7 @@ std::vector<core::queued_record> copy_messages(std::span<const kafka::message> f
         message->value = message->value.transform(copy);
         message->native = native;
     }
-    // An atomic increment waits for all earlier stores, so it has a loop of its own.
+    // Copying a shared_ptr stalls until earlier writes finish, so do it after all the copying.
     for (std::size_t index = 0; index < out.size(); ++index)
         out[index].content = {block, messages + index};
     return out;

@@ -1,4 +1,4 @@
-// Goal: a writer that keeps what it knows of schemas writes the same bytes as one that does not.
+// Goal: json_writer writes the same bytes with and without its schema cache (keeps_names).
 // Method: seeded random structs, several of each schema, in batches.
 #include "connect/converters/json_writer.hpp"
 
