@@ -44,6 +44,21 @@ def placeholders_with_one_record_per_batch(sync):
     keeps_large_values(sync, {"batch.size": 1}, DEBEZIUM | {"partitions": 3})
 
 
+@scenario
+def updates_of_missing_rows_write_each_row_once(sync):
+    sync.source(ITEMS + "insert into items select g, 0 from generate_series(1, 200) g")
+    sync.start().streaming()
+    sync.apply("items", "update items set n = 1")
+    sync.target("delete from items where id in (7, 200)")
+    sync.target("select pg_create_logical_replication_slot('watch', 'test_decoding', true)")
+    sync.apply("items", "update items set n = 2")
+    sync.target("select pg_logical_emit_message(true, 'flush', '')")
+    written = sync.target("""select split_part(data, ': ', 2), count(*)
+        from pg_logical_slot_get_changes('watch', null, null)
+        where data like 'table public.items:%' group by 1""")
+    assert dict(written) == {"UPDATE": 198, "INSERT": 2}, written
+
+
 @full_scenario
 def omitted_large_values(sync):
     keeps_large_values(sync, {"batch.size": 2}, DEBEZIUM | {"toast": "omit"})

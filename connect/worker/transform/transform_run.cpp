@@ -9,6 +9,7 @@
 
 #include <algorithm>
 
+#include "base/prefetch.hpp"
 #include "base/time/clock.hpp"
 #include "connect/worker/task/registry_wait.hpp"
 #include "connect/worker/task/task_memory.hpp"
@@ -31,11 +32,9 @@ constexpr milliseconds transaction_grace{20000};
 
 // A fetch is larger than the cache, so each record would otherwise wait for memory.
 void prefetch(const kafka::message& record) {
-    constexpr std::size_t line_bytes = 64;
     constexpr std::size_t bytes_max = 512;
     const auto value = record.value.value_or(base::bytes_view());
-    for (std::size_t at = 0; at < std::min(value.size(), bytes_max); at += line_bytes)
-        __builtin_prefetch(value.data() + at);
+    base::prefetch(value.data(), std::min(value.size(), bytes_max));
 }
 
 class transform_run {

@@ -130,6 +130,20 @@ struct sql_session::state {
         });
     }
 
+    database_result<pqxx::result> run_prepared(const std::string& sql,
+                                               const parameter_list& parameters) {
+        if (!prepares || (prepared.size() >= prepared_statements_max && !prepared.contains(sql)))
+            return run(sql, parameters);
+        return run([&] {
+            auto& name = prepared[sql];
+            if (name.empty()) {
+                name = "weir_" + std::to_string(prepared.size());
+                adopted.prepare(name, sql);
+            }
+            return work.exec_prepared(name, pqxx::prepare::make_dynamic_params(parameters));
+        });
+    }
+
     static database_result<std::vector<named_row>> rows_of(
         const database_result<pqxx::result>& ran) {
         if (!ran) return std::unexpected(ran.error());
@@ -176,17 +190,14 @@ database_result<std::vector<named_row>> sql_session::query(const std::string& sq
 
 database_result<std::vector<named_row>> sql_session::query_prepared(
     const std::string& sql, const parameter_list& parameters) {
-    auto& names = state_->prepared;
-    if (!state_->prepares || (names.size() >= prepared_statements_max && !names.contains(sql)))
-        return query(sql, parameters);
-    return state::rows_of(state_->run([&] {
-        auto& name = names[sql];
-        if (name.empty()) {
-            name = "weir_" + std::to_string(names.size());
-            state_->adopted.prepare(name, sql);
-        }
-        return state_->work.exec_prepared(name, pqxx::prepare::make_dynamic_params(parameters));
-    }));
+    return state::rows_of(state_->run_prepared(sql, parameters));
+}
+
+database_result<std::size_t> sql_session::execute_prepared(const std::string& sql,
+                                                           const parameter_list& parameters) {
+    const auto ran = state_->run_prepared(sql, parameters);
+    if (!ran) return std::unexpected(ran.error());
+    return ran->affected_rows();
 }
 
 void sql_session::avoid_prepared_statements() {

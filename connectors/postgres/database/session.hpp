@@ -68,6 +68,9 @@ class sql_session {
     // As query(), for a statement that is repeated: the server parses it only once.
     database_result<std::vector<named_row>> query_prepared(const std::string& sql,
                                                            const parameter_list& parameters);
+    // The same, but returns the number of rows that the statement has changed or selected.
+    database_result<std::size_t> execute_prepared(const std::string& sql,
+                                                  const parameter_list& parameters);
     // From now on, query_prepared() is query(). A pooler would keep the statements for others.
     void avoid_prepared_statements();
     // COPY FROM in text format. `target` is a quoted table with its columns.

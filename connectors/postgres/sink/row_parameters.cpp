@@ -58,9 +58,11 @@ std::vector<std::string> parameters_of(const row_statement& statement,
     constexpr std::size_t digits_max = 20;
     std::vector<std::string> out;
     out.reserve(statement.arrays.size() + 1);
-    out.push_back(array_of(rows, rows.size() * digits_max, [](const statement_row& row, char* to) {
+    const auto write_number = [](const statement_row& row, char* to) {
         return std::to_chars(to, to + digits_max, row.number).ptr;
-    }));
+    };
+    out.push_back(statement.is_numbered ? array_of(rows, rows.size() * digits_max, write_number)
+                                        : "{}");
     for (const auto& each : statement.arrays) {
         std::size_t size_max = 0;
         for (const auto& row : rows)

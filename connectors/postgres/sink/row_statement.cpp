@@ -20,7 +20,8 @@ class statement_builder {
                 out_.sql = insert(action == row_action::restore);
                 break;
             case row_action::update:
-                out_.sql = update();
+            case row_action::update_counted:
+                out_.sql = update(action == row_action::update);
                 break;
             case row_action::remove:
                 out_.sql = " WHERE " + matches();
@@ -33,6 +34,9 @@ class statement_builder {
                 out_.sql = locate();
                 break;
         }
+        const bool ignores_numbers = action == row_action::insert || action == row_action::remove ||
+                                     action == row_action::update_counted;
+        out_.is_numbered = !ignores_numbers || out_.arrays.empty();
         return std::move(out_);
     }
 
@@ -103,7 +107,7 @@ class statement_builder {
     }
 
     // A GENERATED ALWAYS column cannot be set, so a row in which it differs is not found.
-    std::string update() {
+    std::string update(bool returns_numbers) {
         texts assignments;
         auto condition = matches();
         for (std::size_t index = 0; index < table_.columns.size(); ++index) {
@@ -119,10 +123,13 @@ class statement_builder {
                 assignments.push_back(equality);
         }
         const auto rest = input() + " WHERE " + condition;
-        if (assignments.empty())
-            return numbers_of("SELECT s.n FROM " + table_.reference + " t, " + rest);
-        return numbers_of("UPDATE " + table_.reference + " t SET " + base::join(assignments, ", ") +
-                          " FROM " + rest + " RETURNING s.n");
+        if (assignments.empty()) {
+            const auto query = "SELECT s.n FROM " + table_.reference + " t, " + rest;
+            return returns_numbers ? numbers_of(query) : query;
+        }
+        const auto statement = "UPDATE " + table_.reference + " t SET " +
+                               base::join(assignments, ", ") + " FROM " + rest;
+        return returns_numbers ? numbers_of(statement + " RETURNING s.n") : statement;
     }
 
     std::string hold() {

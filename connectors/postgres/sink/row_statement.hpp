@@ -16,7 +16,8 @@ struct statement_row {
 
 enum class row_action : std::uint8_t {
     insert,
-    update,  // returns `found`, the numbers of the rows that exist
+    update,          // returns `found`, the numbers of the rows that exist
+    update_counted,  // returns no rows; the server counts those that exist
     remove,
     hold,     // saves the kept cells in the table weir_held; returns `found`
     restore,  // inserts rows with their held cells
@@ -30,6 +31,7 @@ struct row_statement {
     };
     std::string sql;
     std::vector<array> arrays;  // from $2 on
+    bool is_numbered = true;    // otherwise $1 is empty
 };
 
 // Rows with the same layout share a statement.

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/prefetch.hpp"
+
 namespace weir::connectors::postgres {
 namespace {
 
@@ -15,10 +17,8 @@ bool has_events(std::span<const weir_record> records) {
 }
 
 void prefetch(const void* data, std::size_t size) {
-    constexpr std::size_t line_bytes = 64;
     constexpr std::size_t bytes_max = 2048;
-    for (std::size_t at = 0; at < std::min(size, bytes_max); at += line_bytes)
-        __builtin_prefetch(static_cast<const char*>(data) + at);
+    base::prefetch(data, std::min(size, bytes_max));
 }
 
 void prefetch(const weir_value& value) {

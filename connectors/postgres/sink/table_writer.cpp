@@ -6,6 +6,8 @@ namespace weir::connectors::postgres {
 namespace {
 
 constexpr std::size_t copy_rows_min = 100;
+constexpr auto undo_attempt = "ROLLBACK TO batch; RELEASE batch";
+constexpr std::string_view missing_row_state = "missing";
 
 // Besides invalid data and violated constraints: an exception of a trigger, a view's check, a row
 // or index entry that is too large, and the input functions that report a syntax error.
@@ -63,12 +65,16 @@ database_result<void> table_writer::write_part(std::span<const row_write> writes
     while (true) {
         attempt(writes, how);
         if (!error_) break;
+        if (error_->sqlstate == missing_row_state) {
+            expects_old_rows_ = false;
+            if (auto undone = session_.execute(undo_attempt); !undone) return undone;
+            continue;
+        }
         if (run_->has_events && error_->text.starts_with("no partition of relation"))
             return obstacle(error_->text + " Create the partition in the target");
         if (!has_savepoint_ || !is_fault_of_row(*error_)) return std::unexpected(*error_);
         options_.savepoints.has_failed = true;
-        if (auto undone = session_.execute("ROLLBACK TO batch; RELEASE batch"); !undone)
-            return undone;
+        if (auto undone = session_.execute(undo_attempt); !undone) return undone;
         if (how != method::replace_all || first.text.empty()) first = *error_;
         if (how == method::replace_all) break;
         if (!has_key || !is_conflict(first) || (how == method::update_first && !may_replace()))
@@ -296,6 +302,7 @@ void table_writer::send_group(row_action action, const row_list& rows) {
         if (!copied) error_ = std::move(copied.error());
         return;
     }
+    if (action == row_action::update && may_count_updates(rows)) return update_existing(rows);
     const auto statement = statement_for(action, table_, run_->key, sample);
     const auto parameters = parameters_of(statement, rows);
     const bool locates = action == row_action::locate;
@@ -317,6 +324,40 @@ void table_writer::send_group(row_action action, const row_list& rows) {
             rest.remove_prefix(1);  // the brace or a comma
             if (const auto number = base::take_number<std::size_t>(rest)) found_.at(*number) = true;
         }
+    }
+}
+
+// The count shows that all rows exist only if no key matches two of them.
+bool table_writer::may_count_updates(const row_list& rows) const {
+    if (!expects_old_rows_ || !has_savepoint_ || !run_->has_events || run_->key.empty())
+        return false;
+    const auto is_exact = [&](std::size_t index) {
+        const auto& column = table_.columns[index];
+        return rows.front().match[index].is == cell_state::text && !column.is_nondeterministic &&
+               column.equals == "OPERATOR(pg_catalog.=)";
+    };
+    const auto is_fresh = [&](const auto& row) { return batch_.changes[row.number].is_fresh; };
+    // A trigger may have effects that a rollback does not undo.
+    const bool has_triggers = !table_.triggers.empty() || !table_.always_triggers.empty() ||
+                              !table_.replica_triggers.empty();
+    return table_.is_table && !table_.is_partitioned && !table_.has_rules && !has_triggers &&
+           has_immediate_key() && std::ranges::all_of(run_->key, is_exact) &&
+           std::ranges::none_of(rows, is_fresh);
+}
+
+// RETURNING costs the server about a tenth of an update. A missing row fails the attempt, because
+// a second update of the other rows would be visible to the target's subscribers.
+void table_writer::update_existing(const row_list& rows) {
+    const auto statement =
+        statement_for(row_action::update_counted, table_, run_->key, rows.front());
+    const auto count = session_.execute_prepared(statement.sql, parameters_of(statement, rows));
+    if (!count) {
+        error_ = count.error();
+    } else if (*count != rows.size()) {
+        error_ = {.sqlstate = std::string(missing_row_state), .text = "a row is missing"};
+    } else {
+        for (const auto& row : rows)
+            found_[row.number] = true;
     }
 }
 

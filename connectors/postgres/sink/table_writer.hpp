@@ -68,7 +68,9 @@ class table_writer {
     void insert_missing(const row_list& rows);
     void send(row_action action, const row_list& rows);
     void send_group(row_action action, const row_list& rows);
+    void update_existing(const row_list& rows);
     void execute(const std::string& sql);
+    bool may_count_updates(const row_list& rows) const;
     bool may_replace() const;
     bool has_immediate_key() const;
 
@@ -76,6 +78,7 @@ class table_writer {
     target_table table_;
     writer_options options_;
     bool expects_new_rows_ = true;  // no supposedly new row has existed yet
+    bool expects_old_rows_ = true;  // no update has missed its row yet
 
     // Of the current attempt. After its first error, nothing more is sent.
     const write_run* run_ = nullptr;

@@ -30,7 +30,7 @@ SELECT c.oid, c.relkind IN ('r', 'p') AS is_table, c.relhasrules, quote_ident(cu
 FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
 WHERE nspname = $1 AND relname = $2 AND c.relkind IN ('r', 'p', 'v', 'f'))";
 
-// Without LIMIT, the planner would scan pg_type for each column.
+// Without each LIMIT, the planner would scan pg_type for each column.
 constexpr auto target_columns_query = R"(
 SELECT a.attname, a.attnotnull, a.attgenerated <> '' AS is_generated, a.attidentity, b.modifier,
   a.attnum, a.atthasdef OR a.attidentity <> '' OR a.atttypid <> t.oid AS has_default,
@@ -57,7 +57,9 @@ CROSS JOIN LATERAL (
     SELECT d.* FROM chain, LATERAL (
       SELECT typbasetype, typtypmod FROM pg_type WHERE oid = type AND typtype = 'd' LIMIT 1) d)
   SELECT * FROM chain) b
-JOIN pg_type t ON t.oid = b.type AND t.typtype <> 'd'
+CROSS JOIN LATERAL (
+  SELECT oid, typname, typnamespace, typelem FROM pg_type WHERE oid = b.type AND typtype <> 'd'
+  LIMIT 1) t
 LEFT JOIN pg_type e ON e.oid = t.typelem AND e.typarray = t.oid
 LEFT JOIN pg_type eb ON eb.oid = e.typbasetype
 LEFT JOIN LATERAL (
