@@ -357,7 +357,10 @@ typedef enum weir_batch_flag {
     WEIR_BATCH_DRAINED = 2,
     /* The source captures a database, so the host writes a cut with each commit. Such a source sets
        this flag and `loading` in every batch, also in an empty one. */
-    WEIR_BATCH_CUTS = 4
+    WEIR_BATCH_CUTS = 4,
+    /* The next poll() returns as soon as it has input or request_stop is called, so the host may
+       give it a longer timeout. */
+    WEIR_BATCH_WAKES = 8
 } weir_batch_flag;
 
 /* The result of poll(). Its positions are committed when all records up to and including this batch

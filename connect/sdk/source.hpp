@@ -25,6 +25,7 @@ struct source_batch {
     bool cuts = false;
     std::span<const std::string> loading;
     std::span<const std::string> topics;
+    bool wakes = false;  // the next poll() returns as soon as it has input or is asked to stop
 
     // Makes the host write cuts, and lists the topics whose existing rows are incomplete after this
     // batch. A source that captures a database calls it for every batch.
@@ -138,8 +139,9 @@ struct source_functions {
             source_batch out;
             auto ended =
                 static_cast<source*>(task)->poll(std::chrono::milliseconds(timeout_ms), out);
-            batch->flags =
-                (out.open ? WEIR_BATCH_OPEN : 0U) | (out.drained ? WEIR_BATCH_DRAINED : 0U);
+            batch->flags = (out.open ? WEIR_BATCH_OPEN : 0U) |
+                           (out.drained ? WEIR_BATCH_DRAINED : 0U) |
+                           (out.wakes ? WEIR_BATCH_WAKES : 0U);
             batch->records = out.records.data();
             batch->record_count = static_cast<uint32_t>(out.records.size());
             batch->positions = out.positions.data();

@@ -32,6 +32,9 @@ using clock = std::chrono::steady_clock;
 
 constexpr milliseconds paused_wait{1000};
 constexpr milliseconds positions_wait{5};
+// Hundreds of quiet tasks should not each wake ten times a second.
+constexpr std::chrono::seconds quiet_after{2};
+constexpr milliseconds quiet_source_poll{1000};
 // The capture of a database stays RUNNING through a shorter outage.
 constexpr std::int64_t blocked_ms_min = 5000;
 // The least time from one small transaction, or one small batch, to the next (README.md).
@@ -117,7 +120,9 @@ class source_run {
         keep_pace();
         weir_batch batch;
         const auto began = clock::now();
-        const auto polled = plugin_.poll(poll_time(), batch);
+        const bool is_quiet = began >= quiet_at_ && !writer_.is_committable();
+        const auto polled = plugin_.poll(poll_time(is_quiet), batch);
+        const auto polled_at = clock::now();
         // Nothing of this run counts any more.
         if (control_.is_given_up()) return std::unexpected(asked());
         if (!polled.is_ok()) return handle_trouble(polled);
@@ -125,8 +130,13 @@ class source_run {
         control_.is_blocked = false;
         polled_at_ms_ = base::steady_ms();
         retries_.succeeded();
-        const auto polled_at = clock::now();
-        count_poll(batch, began);
+        note_activity(batch, polled_at);
+        count_poll(batch, is_quiet ? std::max(began, polled_at - idle_poll) : began);
+        // A pause cannot interrupt a long poll, so the batch waits for the end of the pause.
+        while (is_quiet && control_.is_paused()) {
+            if (control_.is_ending()) return {};
+            if (auto rested = wait_paused(); !rested) return rested;
+        }
         if (auto taken = take(batch); !taken) return taken;
         const bool drained = (batch.flags & WEIR_BATCH_DRAINED) != 0 || batch.record_count == 0;
         const auto pace = is_exactly_once() ? transaction_pace : batch_pace;
@@ -147,15 +157,32 @@ class source_run {
     // A paused task keeps what it has; its unit was finished first.
     write_result rest() {
         if (auto done = commit(true); !done) return done;
+        return wait_paused();
+    }
+
+    write_result wait_paused() {
         const auto began = clock::now();
         control_.wait(paused_wait);
         add(metrics_.paused_us, microseconds_since(began));
         return out_.serve(milliseconds(0));
     }
 
-    milliseconds poll_time() const {
+    // The host serves the snapshot requests of a source between its polls.
+    void note_activity(const weir_batch& batch, clock::time_point now) {
+        const bool may_sleep =
+            (batch.flags & (WEIR_BATCH_WAKES | WEIR_BATCH_OPEN)) == WEIR_BATCH_WAKES &&
+            source_table(*setup_.connector).snapshot == nullptr;
+        if (!may_sleep) {
+            quiet_at_ = clock::time_point::max();
+        } else if (batch.record_count > 0 || quiet_at_ == clock::time_point::max()) {
+            quiet_at_ = now + quiet_after;
+        }
+    }
+
+    milliseconds poll_time(bool is_quiet) const {
         if (writer_.is_waiting()) return positions_wait;
-        const auto longest = std::min(idle_poll, out_.patience());
+        const auto quiet = std::min(quiet_source_poll, setup_.options->request_timeout / 2);
+        const auto longest = std::min(is_quiet ? quiet : idle_poll, out_.patience());
         if (!writer_.is_committable()) return longest;
         const auto left = open_ms_max() - writer_.age_ms();
         return milliseconds(std::clamp<std::int64_t>(left, 0, longest.count()));
@@ -401,9 +428,10 @@ class source_run {
     takeover_keys keys_;
     source_plugin plugin_;
     signal_topic signals_;
-    clock::time_point pace_until_;              // no transaction begins before
-    std::int64_t commit_ms_ = 0;                // of the last one
-    std::optional<std::int64_t> polled_at_ms_;  // last, without an error
+    clock::time_point pace_until_;                           // no transaction begins before
+    clock::time_point quiet_at_ = clock::time_point::max();  // polls are long from then on
+    std::int64_t commit_ms_ = 0;                             // of the last one
+    std::optional<std::int64_t> polled_at_ms_;               // last, without an error
     bool has_committed_ = false;
 };
 

@@ -112,6 +112,7 @@ sdk::outcome file_source::poll(std::chrono::milliseconds timeout, sdk::source_ba
     into.records = batch_.records();
     into.positions = tracker_.take_positions();
     into.drained = !tracker_.has_work();
+    into.wakes = true;
     if (now >= next_show_) show(now);
     return sdk::ok();
 }

@@ -268,5 +268,31 @@ TEST_F(sources, rest_while_they_are_paused) {
     EXPECT_EQ(stage->tasks, 1U);
 }
 
+TEST_F(sources, that_wake_get_long_polls_whose_records_wait_for_the_end_of_a_pause) {
+    const auto stage = counting_stage_of("quiet");
+    stage->wakes = true;
+    std::promise<void> is_in_long_poll;
+    std::promise<void> is_paused;
+    stage->interfere = [&](std::uint64_t) {
+        if (stage->timeout > 100ms && std::exchange(stage->limit, 10) == 0) {
+            is_in_long_poll.set_value();
+            is_paused.get_future().wait_for(30s);
+        }
+        return std::optional<sdk::outcome>();
+    };
+    const auto running = make_worker();
+    ASSERT_TRUE(running->start(source("quiet"), counting_connector()).has_value());
+    ASSERT_EQ(is_in_long_poll.get_future().wait_for(30s), std::future_status::ready);
+    ASSERT_TRUE(running->set_goal(source_id("quiet"), task_state::paused).has_value());
+    is_paused.set_value();
+    std::promise<void>().get_future().wait_for(500ms);
+    {
+        const std::lock_guard lock(stage->mutex);
+        EXPECT_EQ(stage->committed, 0U);
+    }
+    ASSERT_TRUE(running->set_goal(source_id("quiet"), task_state::running).has_value());
+    expect_count("quiet", 10);
+}
+
 }  // namespace
 }  // namespace weir::connect::worker

@@ -49,6 +49,8 @@ class counting_source : public sdk::source {
 
     sdk::outcome poll(std::chrono::milliseconds timeout, sdk::source_batch& into) override {
         std::unique_lock lock(stage_->mutex);
+        stage_->timeout = timeout;
+        into.wakes = stage_->wakes;
         if (stage_->interfere) {
             const auto call = stage_->interfere;
             lock.unlock();

@@ -35,6 +35,8 @@ struct counting_stage {
     std::function<void()> on_stop;
     // Called in each hook ("created", "deleted") before it is written down.
     std::function<void(const std::string& what)> on_hook;
+    bool wakes = false;
+    std::chrono::milliseconds timeout{0};  // of the last poll
     std::uint64_t tasks = 0;
     std::uint64_t committed = 0;  // numbers below it
     std::vector<std::string> hooks;
