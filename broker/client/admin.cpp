@@ -6,16 +6,6 @@
 #include "broker/client/core/admin_core.hpp"
 
 namespace weir::broker::client {
-namespace {
-
-std::unexpected<failure> coordinator_error(error_code code) {
-    return std::unexpected(failure{.kind = failure_kind::from_broker,
-                                   .code = code,
-                                   .text = std::string(error_name(code)),
-                                   .retriable = is_retriable(code)});
-}
-
-}  // namespace
 
 struct admin::state {
     time_us timeout;
@@ -76,7 +66,7 @@ outcome<protocol::offset_fetch_response> admin::fetch_offsets(const std::string&
     auto response = state_->call_coordinator<protocol::offset_fetch_response>(
         group, protocol::offset_fetch_request{.group_id = group, .topics = std::nullopt});
     if (!response || response->error_code == error_code::none) return response;
-    return coordinator_error(response->error_code);
+    return std::unexpected(broker_failure(response->error_code));
 }
 
 outcome<void> admin::delete_offsets(const protocol::offset_delete_request& request) {
@@ -84,11 +74,13 @@ outcome<void> admin::delete_offsets(const protocol::offset_delete_request& reque
         state_->call_coordinator<protocol::offset_delete_response>(request.group_id, request);
     if (!response) return std::unexpected(response.error());
     if (response->error_code == error_code::group_id_not_found) return {};
-    if (response->error_code != error_code::none) return coordinator_error(response->error_code);
+    if (response->error_code != error_code::none)
+        return std::unexpected(broker_failure(response->error_code));
     for (const auto& topic : response->topics) {
         for (const auto& each : topic.partitions) {
             if (each.error_code == error_code::unknown_topic_or_partition) continue;
-            if (each.error_code != error_code::none) return coordinator_error(each.error_code);
+            if (each.error_code != error_code::none)
+                return std::unexpected(broker_failure(each.error_code));
         }
     }
     return {};

@@ -135,20 +135,29 @@ std::optional<std::int64_t> reader::end_of(std::string_view topic, std::int32_t 
     return known ? known->end : std::nullopt;
 }
 
-[[gnu::cold]] outcome<std::int64_t> reader::find_end(const std::string& topic, std::int32_t index,
-                                                     time_us timeout) {
-    state_->core.add(topic, index, 0);
-    const auto partition = state_->core.find(topic, index);
-    partition->is_fetched = false;
-    partition->next = at_end;
+[[gnu::cold]] outcome<std::vector<std::int64_t>> reader::find_offsets(
+    std::span<const position> wanted, time_us timeout) {
+    std::vector<partition_ref> partitions;
+    for (const auto& each : wanted) {
+        state_->core.add(each.topic, each.index, 0);
+        const auto& added = partitions.emplace_back(state_->core.find(each.topic, each.index));
+        added->is_fetched = false;
+        added->next = each.offset;
+    }
     auto& waiting = state_->waiting;
-    const auto ended =
-        state_->network.await(timeout, [&] { return partition->next >= 0 || !waiting.empty(); });
+    const auto ended = state_->network.await(timeout, [&] {
+        return !waiting.empty() ||
+               std::ranges::all_of(partitions, [](const auto& each) { return each->next >= 0; });
+    });
     if (!ended) return std::unexpected(ended.error());
-    if (waiting.empty()) return partition->next;
-    auto error = waiting.front().error.value_or(failure());
-    waiting.clear();
-    return std::unexpected(std::move(error));
+    if (!waiting.empty()) {
+        auto error = waiting.front().error.value_or(failure());
+        waiting.clear();
+        return std::unexpected(std::move(error));
+    }
+    std::vector<std::int64_t> out(partitions.size());
+    std::ranges::transform(partitions, out.begin(), [](const auto& each) { return each->next; });
+    return out;
 }
 
 std::size_t reader::poll(time_us timeout, int wake, std::size_t count_max, const visitor& visit,

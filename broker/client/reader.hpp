@@ -37,9 +37,15 @@ class reader {
     void limit_memory(std::size_t bytes, const base::borrow_function& borrow);
     // The high watermark as of the last answer of the leader; nothing before the first one.
     std::optional<std::int64_t> end_of(std::string_view topic, std::int32_t index) const;
-    // Asks the leader for the end of a partition that is not being read. After a timeout, the next
+    struct position {
+        std::string topic;
+        std::int32_t index = 0;
+        std::int64_t offset = at_end;  // or at_beginning
+    };
+    // Asks the leaders for offsets of partitions that are not being read. After a timeout, the next
     // call continues the same query. An unknown topic is an error.
-    outcome<std::int64_t> find_end(const std::string& topic, std::int32_t index, time_us timeout);
+    outcome<std::vector<std::int64_t>> find_offsets(std::span<const position> wanted,
+                                                    time_us timeout);
 
     // Visits the records that are here, at most `count_max`, and returns how many. Waits for the
     // first one at most `timeout`, or until there is something to read from the descriptor `wake`.

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "base/log.hpp"
+#include "connect/kafka/builtin/member.hpp"
 #include "connect/kafka/builtin/producer.hpp"
 #include "connect/kafka/builtin/reader.hpp"
 #include "connect/kafka/builtin/security.hpp"
@@ -66,6 +67,18 @@ client_result<std::unique_ptr<partition_reader>> choose_reader(
     return try_builtin<partition_reader>(wanted, "consumer", options, [&](const auto& secured) {
         return builtin::make_reader(secured, std::move(on_problem));
     });
+}
+
+client_result<std::unique_ptr<group_member>> choose_member(client_options options,
+                                                           const group_member::events& events) {
+    auto security = builtin::make_security(options);
+    if (!security) return std::unexpected(security.error());
+    options.security = std::move(*security);
+    auto made = builtin::make_member(options, events);
+    if (made) return std::move(*made);
+    base::log_debug("{}: using librdkafka for the group: {} by the built-in client",
+                    who_of(options), made.error());
+    return nullptr;
 }
 
 }  // namespace weir::connect::kafka

@@ -34,6 +34,7 @@ class group_consumer {
         bool starts_at_end = false;                       // if the group has no offset
         // False: the owner stops reading at on_reset, which it then gets at any log level.
         bool continues_after_reset = true;
+        bool subscribes = false;  // the owner calls subscribe(), and not assign()
     };
     // `options` must set group.id. Automatic commits are turned off.
     static client_result<std::unique_ptr<group_consumer>> create(client_options options,
@@ -42,7 +43,7 @@ class group_consumer {
     group_consumer(const group_consumer&) = delete;
     group_consumer& operator=(const group_consumer&) = delete;
 
-    // Topics, or patterns that begin with ^.
+    // Replaces the topics.
     client_result<void> subscribe(const std::vector<std::string>& topics);
     // In place of subscribe(): reads these partitions too, from their offsets, without joining the
     // group. unassign() discards what was fetched of its partitions.

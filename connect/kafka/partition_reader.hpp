@@ -1,6 +1,5 @@
 // partition_reader: records of partitions that somebody else chooses. A group_consumer reads
-// through one if the built-in client is chosen: then librdkafka keeps its membership and its
-// offsets, and fetches nothing.
+// through one if the built-in client is chosen.
 #pragma once
 
 #include <memory>

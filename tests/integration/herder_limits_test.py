@@ -1,5 +1,5 @@
 """Goal: one connector cannot use up a node, and a file or check that hangs stops only its own
-connector. Method: workers under low limits, with a connector of 50 tasks beside a file sink; a
+connector. Method: workers under low limits, with a connector of 200 tasks beside a file sink; a
 lease that blocks open() stands for a dead mount."""
 import contextlib
 import os
@@ -45,7 +45,7 @@ def blackhole(tasks=1, topics="t"):
 def check_limit(worker, limit):
     with worker:
         produce(worker, "first\n")
-        worker.rest.create("many", blackhole(50))
+        worker.rest.create("many", blackhole(200))
         worker.rest.await_trace("many", limit)
         worker.await_problem(limit)
         assert "FAILED" in {each["state"] for each in worker.rest.tasks("many")}

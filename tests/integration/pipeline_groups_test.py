@@ -63,12 +63,17 @@ def run(node, admin, pipeline, records, taken, url):
 
     records.write(30, 3)
     arrives("what was there, and what came")
-    with Pipeline(BODY.replace("URL", url), node.address) as other:
-        records.write(30, 3)
-        wait_for(lambda: other.metric(PARTITIONS) > 0, 30, "the other one has a part")
-        records.write(30, 3)
-        other.stop()
-    arrives("what two processes shared")
+    # With librdkafka, the other process is a member as those of earlier releases are.
+    for client in ("own", "librdkafka"):
+        other = Pipeline("", node.address)
+        other.write(BODY.replace("URL", url), node=f'consumer = "{client}"\n')
+        with other:
+            records.write(15, 3)
+            wait_for(lambda other=other: other.metric(PARTITIONS) > 0, 30,
+                     "the other one has a part")
+            records.write(15, 3)
+            other.stop()
+        arrives("what two processes shared")
     node.kill()
     node.start()
     records.write(30, 3)

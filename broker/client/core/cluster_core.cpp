@@ -44,6 +44,13 @@ bool asks_for_metadata(error_code error) {
     }
 }
 
+failure broker_failure(error_code error) {
+    return {.kind = failure_kind::from_broker,
+            .code = error,
+            .text = std::string(error_name(error)),
+            .retriable = is_retriable(error)};
+}
+
 cluster_core::cluster_core(client_settings settings)
     : settings_(std::move(settings)), random_(settings_.seed + 1) {
     link_id id = -1;
@@ -231,6 +238,10 @@ void cluster_core::dispatch(link& from, request_under_way& of, protocol::reader&
                             effects& out) {
     from.requests.pop_front();
     --under_way_;
+    if (of.hold_time > 0) {
+        for (auto& each : from.requests)
+            each.deadline = std::max(each.deadline, now + settings_.request_timeout);
+    }
     switch (of.purpose) {
         case asked_for::greeting:
             on_greeting(from, of, in, now, out);
@@ -347,10 +358,9 @@ void cluster_core::check_deadlines(time_us now, effects& out) {
         const bool slow = each.state == link_state::opening && now >= opened_by;
         if (slow) {
             drop(each, "the connection attempt timed out", now, out);
-        } else if (!each.requests.empty() && now >= each.requests.front().deadline) {
-            drop(each, "the request timed out", now, out);
         } else if (!each.requests.empty()) {
-            wake(each.requests.front().deadline);
+            const auto due_at = each.requests.front().deadline + each.requests.front().hold_time;
+            now >= due_at ? drop(each, "the request timed out", now, out) : wake(due_at);
         } else if (each.state == link_state::opening) {
             wake(opened_by);
         }

@@ -1,7 +1,7 @@
 // cluster_core: what the clients of this folder have in common, as a state machine: links to
 // brokers, requests under way on them, where brokers and leaders are. client_core sends records,
-// fetch_core reads them, admin_core sends single requests. Pure: no clock, no socket; what is
-// chosen at random follows a seed.
+// fetch_core reads them, group_core joins a group, admin_core sends single requests. Pure: no
+// clock, no socket; what is chosen at random follows a seed.
 //
 // Every call may be followed by pump(), which does what can be done now; wake_at() then says when
 // there will be more to do without anything coming in.
@@ -19,6 +19,8 @@ namespace weir::broker::client {
 
 // Whether an error says that the leader of a partition is another one, or none.
 bool asks_for_metadata(error_code error);
+// An error of a broker, with its name as the text.
+failure broker_failure(error_code error);
 
 class cluster_core {
   public:

@@ -32,6 +32,7 @@ struct request_under_way {
     std::int16_t version = 0;
     asked_for purpose = asked_for::records;
     time_us deadline = never;
+    time_us hold_time = 0;  // how much longer the broker may hold it, as in a rebalance
     std::vector<std::shared_ptr<batch>> batches;
 };
 

@@ -85,9 +85,10 @@ class reader_adapter final : public partition_reader {
     [[gnu::cold]] client_result<std::int64_t> find_end(const std::string& topic,
                                                        std::int32_t partition,
                                                        milliseconds timeout) override {
-        const auto end = client_.find_end(topic, partition, us_of(timeout));
-        if (!end) return std::unexpected(error_from(end.error()));
-        return *end;
+        const client::reader::position wanted{topic, partition, client::at_end};
+        const auto ends = client_.find_offsets({&wanted, 1}, us_of(timeout));
+        if (!ends) return std::unexpected(error_from(ends.error()));
+        return ends->front();
     }
 
   private:

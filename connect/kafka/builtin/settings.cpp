@@ -11,6 +11,7 @@
 #include "base/text/ascii.hpp"
 #include "base/text/lists.hpp"
 #include "base/text/numbers.hpp"
+#include "broker/client/core/assignors.hpp"
 #include "config/units.hpp"
 #include "connect/kafka/builtin/security.hpp"
 
@@ -19,6 +20,7 @@ namespace {
 
 using broker::client::client_settings;
 using broker::client::fetch_settings;
+using broker::client::group_settings;
 using broker::client::server_address;
 using broker::client::time_us;
 using broker::client::us_per_ms;
@@ -47,6 +49,10 @@ T& field_of(translated_settings& in, T client_settings::* field) {
 template <class T>
 T& field_of(translated_settings& in, T fetch_settings::* field) {
     return in.fetch.*field;
+}
+template <class T>
+T& field_of(translated_settings& in, T group_settings::* field) {
+    return in.group.*field;
 }
 
 template <auto Field, std::int64_t Low, std::int64_t High, std::int64_t Scale = 1>
@@ -127,6 +133,17 @@ bool take_reset(std::string_view value, translated_settings& into) {
     const bool begins = std::ranges::any_of(first, is);
     into.fetch.begin = begins ? broker::client::at_beginning : broker::client::at_end;
     return begins || std::ranges::any_of(last, is);
+}
+
+bool take_group(std::string_view value, translated_settings& into) {
+    into.group.group = value;
+    return !value.empty();
+}
+
+bool take_assignor(std::string_view value, translated_settings& into) {
+    using enum broker::client::assignor;
+    into.group.strategy = value == name_of(range) ? range : roundrobin;
+    return value == name_of(into.group.strategy);
 }
 
 bool is_all(std::string_view value, translated_settings&) {
@@ -225,7 +242,29 @@ constexpr std::array served{
                    take_number<&fetch_settings::partition_bytes, 1, answer_max>, used_by::readers},
 };
 
-// What is for consumers and not served above is for the group, which is librdkafka's part.
+constexpr std::int64_t hour_ms = 3'600'000;
+// The bounds are librdkafka's.
+constexpr std::array served_for_members{
+    served_setting{"group.id", take_group},
+    served_setting{"partition.assignment.strategy", take_assignor},
+    served_setting{"session.timeout.ms",
+                   take_number<&group_settings::session_timeout, 1, hour_ms, us_per_ms>},
+    served_setting{"heartbeat.interval.ms",
+                   take_number<&group_settings::heartbeat_interval, 1, hour_ms, us_per_ms>},
+    served_setting{"max.poll.interval.ms",
+                   take_number<&group_settings::poll_interval_max, 1, 24 * hour_ms, us_per_ms>},
+    served_setting{"topic.metadata.refresh.interval.ms",
+                   take_number<&settings::metadata_max_age, 10, hour_ms, us_per_ms>},
+    served_setting{"api.version.request.timeout.ms", is_harmless},
+    served_setting{"coordinator.query.interval.ms", is_harmless},
+    served_setting{"enable.auto.commit", is_harmless},
+    served_setting{"enable.auto.offset.store", is_harmless},
+    served_setting{"enable.partition.eof", is_harmless},
+    served_setting{"fetch.error.backoff.ms", is_harmless},
+    served_setting{"queued.min.messages", is_harmless},
+};
+
+// A reader leaves these to the group's member.
 bool is_of_groups(std::string_view name) {
     constexpr std::array prefixes{"fetch.", "auto.", "group.", "heartbeat.", "session.", "queued."};
     constexpr std::array names{"check.crcs",
@@ -275,6 +314,30 @@ std::expected<translated_settings, std::string> translate_settings(client_role r
     client.batch_bytes = std::min(client.batch_bytes, client.record_bytes_max);
     client.retry_backoff_max = std::max(client.retry_backoff_max, client.retry_backoff);
     if (client.bootstrap.empty()) return std::unexpected("bootstrap.servers is not set");
+    return out;
+}
+
+std::expected<translated_settings, std::string> translate_member_settings(
+    const setting_list& given) {
+    setting_list common;
+    setting_list own;
+    for (const auto& each : given) {
+        const auto is_in = [&](const auto& table) {
+            return std::ranges::find(table, each.first, &served_setting::name) != table.end();
+        };
+        if (is_of_groups(each.first) && !is_in(served_for_members) && !is_in(served))
+            return std::unexpected(each.first + " is not supported");
+        (is_in(served_for_members) ? own : common).push_back(each);
+    }
+    auto out = translate_settings(client_role::consumer, common);
+    if (!out) return out;
+    for (const auto& [name, value] : own) {
+        if (!std::ranges::find(served_for_members, name, &served_setting::name)->take(value, *out))
+            return std::unexpected(fmt::format("{} = {} is not supported", name, value));
+    }
+    if (out->group.poll_interval_max < out->group.session_timeout)
+        return std::unexpected("max.poll.interval.ms below session.timeout.ms is not supported");
+    out->group.requires_stable_offsets = out->fetch.committed_only;
     return out;
 }
 

@@ -19,7 +19,8 @@ constexpr milliseconds unnamed_poll{5};
 // Hundreds of quiet tasks should not each wake ten times a second.
 constexpr std::int64_t quiet_after_ms = 2000;
 constexpr milliseconds quiet_poll{500};
-constexpr milliseconds begin_query_timeout{1000};
+// The query may need new connections, each with its login.
+constexpr milliseconds begin_query_timeout{5000};
 constexpr std::size_t librdkafka_queue_bytes_min = std::size_t{256} << 10;
 
 std::vector<kafka::assignment> assignments_of(const std::vector<core::partition_name>& from) {
@@ -104,7 +105,9 @@ read_result group_reader::open() {
          .on_reset = [this](const auto& what) { on_reset(what); },
          .on_problem = [this](const auto& what) { on_problem(what); },
          .borrow = setup_.memory->lender()},
-        {.client = setup_.options->consumer, .starts_at_end = !component.from_beginning});
+        {.client = setup_.options->consumer,
+         .starts_at_end = !component.from_beginning,
+         .subscribes = true});
     if (!made) return std::unexpected(cannot_heal(made.error().text));
     consumer_ = std::move(*made);
     setup_.control->set_interrupt([this] { consumer_->interrupt(); });
@@ -151,6 +154,7 @@ read_result group_reader::take_failure() {
 
 void group_reader::on_assigned(const partitions& what) {
     assigned_ = true;
+    last_problem_.clear();
     note_member();
     membership_ = {
         .group = group_, .member = consumer_->member_id(), .generation = consumer_->generation()};
@@ -230,7 +234,8 @@ void group_reader::on_problem(const kafka::consumer::problem& what) {
             // The client retries; log each problem once.
             if (what.error.text == std::exchange(last_problem_, what.error.text)) return;
             const bool is_missing = what.error.code == unknown_topic_or_partition;
-            base::log_info("{}: {}: {}", task_name(setup_), what.topic,
+            base::log_info("{}: {}{}", task_name(setup_),
+                           what.topic.empty() ? "" : what.topic + ": ",
                            is_missing ? "waiting for the topic to be created" : what.error.text);
     }
 }

@@ -2,28 +2,16 @@
 
 #include <algorithm>
 
+#include "broker/protocol/consumer_protocol.hpp"
+
 namespace weir::broker::coordinator::group {
-namespace {
-
-template <class Message>
-std::optional<Message> read_versioned(base::bytes_view data) {
-    auto copy = base::to_bytes(data);
-    protocol::reader in(copy);
-    const auto version = in.get_int16();
-    if (in.failed() || version < Message::min_version) return std::nullopt;
-    auto message = Message::decode(in, std::min(version, Message::max_version));
-    if (!message) return std::nullopt;
-    return std::move(*message);
-}
-
-}  // namespace
 
 std::optional<protocol::consumer_protocol_subscription> read_subscription(base::bytes_view data) {
-    return read_versioned<protocol::consumer_protocol_subscription>(data);
+    return protocol::read_versioned<protocol::consumer_protocol_subscription>(data);
 }
 
 std::optional<protocol::consumer_protocol_assignment> read_assignment(base::bytes_view data) {
-    return read_versioned<protocol::consumer_protocol_assignment>(data);
+    return protocol::read_versioned<protocol::consumer_protocol_assignment>(data);
 }
 
 base::bytes write_assignment(const partition_map& partitions, base::bytes_view subscription,
@@ -40,10 +28,7 @@ base::bytes write_assignment(const partition_map& partitions, base::bytes_view s
         each.topic = facts->name;
         each.partitions.assign(of_topic.begin(), of_topic.end());
     }
-    protocol::writer out;
-    out.put_int16(version);
-    assignment.encode(out, version);
-    return std::move(out).take_bytes();
+    return protocol::write_versioned(assignment, version);
 }
 
 partition_map partitions_of(const protocol::consumer_protocol_assignment& assignment,

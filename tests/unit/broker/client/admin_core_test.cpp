@@ -5,58 +5,17 @@
 #include <gtest/gtest.h>
 
 #include "broker/protocol/messages/find_coordinator_response.hpp"
+#include "tests/unit/broker/client/scripted_brokers.hpp"
 
 namespace weir::broker::client {
 namespace {
 
 using protocol::api_key;
 
-class admin_calls : public testing::Test {
+class admin_calls : public testing::Test, protected scripted_brokers<admin_core> {
   protected:
-    struct sent_request {
-        link_id link = 0;
-        api_key key = api_key::produce;
-        std::int16_t version = 0;
-        std::int32_t correlation = 0;
-    };
-
-    // Accepts connections and answers ApiVersions. Returns the first other request.
-    std::optional<sent_request> next_request() {
-        for (core_.pump(now_, out_); !out_.actions.empty(); core_.pump(now_, out_)) {
-            const auto action = std::move(out_.actions.front());
-            out_.actions.erase(out_.actions.begin());
-            if (const auto* opening = std::get_if<open_link>(&action)) {
-                opened_.push_back(opening->where);
-                core_.opened(opening->link, now_, out_);
-            }
-            const auto* frame = std::get_if<send_frame>(&action);
-            if (frame == nullptr) continue;
-            base::bytes bytes(frame->bytes.buffer().begin(), frame->bytes.buffer().end());
-            protocol::reader in(base::mutable_bytes(bytes).subspan(4));
-            const sent_request sent{.link = frame->link,
-                                    .key = static_cast<api_key>(in.get_int16()),
-                                    .version = in.get_int16(),
-                                    .correlation = in.get_int32()};
-            if (sent.key != api_key::api_versions) return sent;
-            protocol::api_versions_response versions;
-            for (const auto key : {api_key::find_coordinator, api_key::describe_groups}) {
-                versions.api_keys.push_back(
-                    {.api_key = static_cast<std::int16_t>(key), .max_version = 6});
-            }
-            respond(sent, versions);
-        }
-        return std::nullopt;
-    }
-
-    template <class Response>
-    void respond(const sent_request& to, const Response& response) {
-        protocol::writer frame;
-        frame.put_int32(to.correlation);
-        if (protocol::response_header_version(to.key, to.version) >= 1)
-            frame.put_unsigned_varint(0);
-        response.encode(frame, to.version);
-        base::bytes bytes(frame.buffer().begin(), frame.buffer().end());
-        core_.received(to.link, bytes, now_, out_);
+    admin_calls() : scripted_brokers(client_settings{.bootstrap = {{"first", 1}}}) {
+        keys_ = {api_key::find_coordinator, api_key::describe_groups};
     }
 
     void respond_coordinator(const sent_request& to, error_code error) {
@@ -70,11 +29,6 @@ class admin_calls : public testing::Test {
         core_.start(protocol::find_coordinator_request{.coordinator_keys = {"g"}});
         return next_request().value();
     }
-
-    admin_core core_{client_settings{.bootstrap = {{"first", 1}}}};
-    time_us now_ = 1'000'000;
-    effects out_;
-    std::vector<server_address> opened_;
 };
 
 TEST_F(admin_calls, a_request_goes_to_the_coordinator_and_the_next_lookup_to_the_bootstrap_server) {

@@ -37,6 +37,27 @@ TEST(builtin_settings, values_are_converted_and_later_ones_win) {
     EXPECT_EQ(made->client.transactional_id, "t");
 }
 
+TEST(builtin_settings, a_member_takes_only_the_group_settings_that_it_implements) {
+    const auto member_with = [](setting_list given) {
+        given.insert(given.begin(), {{"bootstrap.servers", "127.0.0.1:9092"},
+                                     {"group.id", "g"},
+                                     {"session.timeout.ms", "6000"},
+                                     {"partition.assignment.strategy", "roundrobin"}});
+        return translate_member_settings(given);
+    };
+    const auto made = member_with({{"topic.metadata.refresh.interval.ms", "1000"}}).value();
+    EXPECT_EQ(made.group.session_timeout, 6'000'000);
+    EXPECT_EQ(made.group.strategy, broker::client::assignor::roundrobin);
+    EXPECT_EQ(made.client.metadata_max_age, 1'000'000);
+    EXPECT_TRUE(made.group.requires_stable_offsets);
+    for (const auto& each : setting_list{{"group.instance.id", "a"},
+                                         {"topic.blacklist", "a"},
+                                         {"session.timeout", "1"},
+                                         {"max.poll.interval.ms", "5000"},
+                                         {"partition.assignment.strategy", "cooperative-sticky"}})
+        EXPECT_FALSE(member_with({each})) << each.first;
+}
+
 TEST(builtin_settings, dependent_limits_are_made_consistent) {
     const auto made = translated(client_role::producer,
                                  {{"message.max.bytes", "2000"}, {"retry.backoff.ms", "5000"}});

@@ -266,6 +266,26 @@ TEST_F(sinks, report_their_backlog_while_a_put_blocks) {
     EXPECT_TRUE(eventually([&] { return status_of(*running, "blocked").problem.empty(); }));
 }
 
+TEST_F(sinks, stay_in_their_group_while_a_put_outlasts_the_session) {
+    create("in");
+    produce("in", numbers(10));
+    const auto stage = recording_stage_of("patient");
+    stage->judge = [](const taken_record& record) -> std::optional<sdk::outcome> {
+        if (record.offset == 0) std::promise<void>().get_future().wait_for(8s);
+        return std::nullopt;
+    };
+    auto builtin = options();
+    builtin.consumer = kafka::client_choice::builtin;
+    const auto running = make_worker(builtin);
+    ASSERT_TRUE(running->start(sink("patient", {"in"}), recording_connector()).has_value());
+    ASSERT_TRUE(eventually([&] { return stage->count() >= 10; }));
+    produce("in", numbers(10, 10));
+    ASSERT_TRUE(eventually([&] { return stage->count() >= 20; }));
+    EXPECT_EQ(values(*stage), numbers(20));
+    const std::lock_guard lock(stage->mutex);
+    EXPECT_EQ(stage->partitions, std::vector<std::string>{"+in-0"});
+}
+
 TEST_F(sinks, are_not_behind_when_only_the_end_of_a_transaction_is_left) {
     const auto from = counting_stage_of("counted");
     from->limit = 100;
