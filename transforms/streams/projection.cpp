@@ -342,7 +342,7 @@ result<json> projection::object(row_cells row, const sql::evaluation& in, bool e
         if (each.is_string && cell.kind != WEIR_NULL)
             cell = data::make_string(*text_of(cell, in.memory));
         if (!each.is_all) {
-            members_.emplace_back(data::make_string(each.name), cell, members_.size(), true);
+            members_.push_back({data::make_string(each.name), cell, members_.size(), true});
             continue;
         }
         may_repeat = columns_.size() > 1;

@@ -1,5 +1,4 @@
 #include "transforms/sql/records/record_row.hpp"
-#include "base/text/equal.hpp"
 #include "transforms/sql/functions/to_json.hpp"
 
 #include <fmt/format.h>
@@ -54,8 +53,7 @@ json decoded_object(const json& row, const row_schema& schema, data::arena& memo
 // Most records of a topic have their members in the same order.
 const json* record_row::find_member(column& wanted, const json& object) {
     const auto members = data::items(object);
-    if (wanted.position < members.size() &&
-        base::equal_names(data::text(members[wanted.position]), wanted.name))
+    if (wanted.position < members.size() && data::text(members[wanted.position]) == wanted.name)
         return &members[wanted.position + 1];
     const auto* found = json_member(object, wanted.name);
     if (found != nullptr) wanted.position = static_cast<std::uint32_t>(found - members.data() - 1);

@@ -1,11 +1,9 @@
 #include "transforms/sql/values/json_value.hpp"
 
 #include <algorithm>
-#include <array>
 #include <charconv>
 #include <cmath>
 #include <numeric>
-#include <utility>
 
 #include "base/json/escape.hpp"
 #include "base/text/ascii.hpp"
@@ -41,45 +39,7 @@ bool is_plain_number(std::string_view text) {
     return std::ranges::none_of(text, [](char each) { return each == 'e' || each == 'E'; });
 }
 
-// Gathers short pieces, because each append to a string is a call.
-class json_output {
-  public:
-    explicit json_output(std::string& to) : to_(to) {}
-
-    void operator+=(char letter) {
-        if (next_ == buffer_.end()) flush();
-        *next_++ = letter;
-    }
-    void operator+=(std::string_view text) {
-        if (text.size() <= room()) {
-            next_ = std::copy_n(text.data(), text.size(), next_);
-        } else {
-            flush();
-            to_ += text;
-        }
-    }
-    // Adds the prefix that needs no escape, and returns its size.
-    std::size_t add_plain(std::string_view text) {
-        if (text.size() > room()) {
-            const auto size = base::json::plain_size(text.data(), text.size());
-            *this += text.substr(0, size);
-            return size;
-        }
-        const auto size = base::json::copy_plain(text.data(), text.size(), next_);
-        next_ += size;
-        return size;
-    }
-    void flush() { to_.append(buffer_.data(), std::exchange(next_, buffer_.data())); }
-
-  private:
-    std::size_t room() const { return static_cast<std::size_t>(buffer_.end() - next_); }
-
-    std::string& to_;
-    std::array<char, 1024> buffer_;
-    char* next_ = buffer_.data();
-};
-
-void append_number(const json& of, json_output& to, json_blanks with) {
+void append_number(const json& of, std::string& to, json_blanks with) {
     char buffer[32];
     std::string_view text;
     if (of.kind == WEIR_INT64) {
@@ -111,49 +71,20 @@ void append_number(const json& of, json_output& to, json_blanks with) {
 }
 
 // Unlike base::json::append_quoted, this makes no pass to validate UTF-8.
-void append_string(std::string_view text, json_output& to, json_blanks with) {
+void append_string(std::string_view text, std::string& to, json_blanks with) {
     using base::json::escape_style;
     const auto style = with == json_blanks::none ? escape_style::jackson : escape_style::standard;
     to += '"';
     while (!text.empty()) {
-        text.remove_prefix(to.add_plain(text));
+        const auto plain = base::json::plain_size(text.data(), text.size());
+        to += text.substr(0, plain);
+        text.remove_prefix(plain);
         if (text.empty()) break;
         char escape[base::json::escape_size_max];
-        to += std::string_view(escape, base::json::write_escape(text[0], escape, style));
+        to.append(escape, base::json::write_escape(text[0], escape, style));
         text.remove_prefix(1);
     }
     to += '"';
-}
-
-void append_value(const json& of, json_output& to, json_blanks with) {
-    switch (of.kind) {
-        case WEIR_NULL:
-            to += "null";
-            return;
-        case WEIR_BOOLEAN:
-            to += of.of.integer != 0 ? "true" : "false";
-            return;
-        case WEIR_STRING:
-            return append_string(data::text(of), to, with);
-        case WEIR_ARRAY:
-        case WEIR_MAP: {
-            const bool is_map = of.kind == WEIR_MAP;
-            to += is_map ? '{' : '[';
-            const auto items = data::items(of);
-            for (std::size_t index = 0; index < items.size(); ++index) {
-                if (index > 0) to += is_map && index % 2 == 1 ? ':' : ',';
-                if (index > 0 && with == json_blanks::postgres) to += ' ';
-                if (items[index].kind == WEIR_STRING)
-                    append_string(data::text(items[index]), to, with);
-                else
-                    append_value(items[index], to, with);
-            }
-            to += is_map ? '}' : ']';
-            return;
-        }
-        default:
-            return append_number(of, to, with);
-    }
 }
 
 // Adds up the sizes of values until they exceed the limit. A value counts with its text or its
@@ -329,9 +260,31 @@ bool check_json_size(call_context& in, std::span<const json> parts, std::size_t 
 }
 
 void append_json(const json& of, std::string& to, json_blanks with) {
-    json_output out(to);
-    append_value(of, out, with);
-    out.flush();
+    switch (of.kind) {
+        case WEIR_NULL:
+            to += "null";
+            return;
+        case WEIR_BOOLEAN:
+            to += of.of.integer != 0 ? "true" : "false";
+            return;
+        case WEIR_STRING:
+            return append_string(data::text(of), to, with);
+        case WEIR_ARRAY:
+        case WEIR_MAP: {
+            const bool is_map = of.kind == WEIR_MAP;
+            to += is_map ? '{' : '[';
+            const auto items = data::items(of);
+            for (std::size_t index = 0; index < items.size(); ++index) {
+                if (index > 0) to += is_map && index % 2 == 1 ? ':' : ',';
+                if (index > 0 && with == json_blanks::postgres) to += ' ';
+                append_json(items[index], to, with);
+            }
+            to += is_map ? '}' : ']';
+            return;
+        }
+        default:
+            return append_number(of, to, with);
+    }
 }
 
 // A scalar that is the whole is an array of one to jsonb.
