@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <exception>
-#include <mutex>
 
 #include "base/time/clock.hpp"
 #include "broker/client/connections.hpp"
@@ -27,7 +26,6 @@ constexpr time_us leave_timeout = 2000 * us_per_ms;
 }  // namespace
 
 struct member::state {
-    std::mutex mutex;
     group_core core;
     connections network;
     time_us active_at = 0;  // the last request or response
@@ -80,14 +78,12 @@ member::member(client_settings settings, group_settings group)
 member::~member() = default;
 
 void member::subscribe(const std::vector<std::string>& topics) {
-    const std::scoped_lock lock(state_->mutex);
     state_->core.subscribe(topics);
     state_->has_input = true;
 }
 
 member::news member::serve() {
     auto& self = *state_;
-    const std::scoped_lock lock(self.mutex);
     if (self.thrown) std::rethrow_exception(self.thrown);
     self.served_at = base::steady_us();
     self.core.note_poll(self.served_at);
@@ -98,25 +94,21 @@ member::news member::serve() {
 }
 
 void member::release() {
-    const std::scoped_lock lock(state_->mutex);
     state_->core.release();
     state_->has_input = true;
 }
 
 time_us member::patience() const {
-    const std::scoped_lock lock(state_->mutex);
     return std::max<time_us>(state_->due_at() - base::steady_us(), 0);
 }
 
 bool member::is_overdue() const {
-    const std::unique_lock lock(state_->mutex, std::try_to_lock);
-    return lock && state_->is_overdue();
+    return state_->is_overdue();
 }
 
 void member::keep_alive() noexcept {
     auto& self = *state_;
-    const std::unique_lock lock(self.mutex, std::try_to_lock);
-    if (!lock || !self.is_overdue()) return;
+    if (!self.is_overdue()) return;
     try {
         self.work();
     } catch (...) {
@@ -126,7 +118,6 @@ void member::keep_alive() noexcept {
 
 outcome<void> member::commit(offset_entries offsets, time_us timeout,
                              const std::function<bool()>& gives_up) {
-    const std::scoped_lock lock(state_->mutex);
     state_->core.commit(std::move(offsets));
     const auto done = state_->await_call(timeout, gives_up);
     if (!done) return std::unexpected(done.error());
@@ -134,14 +125,12 @@ outcome<void> member::commit(offset_entries offsets, time_us timeout,
 }
 
 outcome<offset_entries> member::fetch_offsets(offset_entries partitions, time_us timeout) {
-    const std::scoped_lock lock(state_->mutex);
     state_->core.fetch_offsets(std::move(partitions));
     return state_->await_call(timeout, {});
 }
 
 void member::leave() {
     auto& self = *state_;
-    const std::scoped_lock lock(self.mutex);
     if (self.thrown) return;
     // A response may have the member's id.
     self.network.wait(0);
@@ -150,17 +139,14 @@ void member::leave() {
 }
 
 bool member::is_lost() const {
-    const std::scoped_lock lock(state_->mutex);
     return state_->core.is_lost();
 }
 
 std::string member::id() const {
-    const std::scoped_lock lock(state_->mutex);
     return state_->core.member_id();
 }
 
 std::int32_t member::generation() const {
-    const std::scoped_lock lock(state_->mutex);
     return state_->core.generation();
 }
 

@@ -1,5 +1,5 @@
 // member: the driver of group_core. Its owner calls serve() while it waits for records, and
-// another thread calls keep_alive() for the times in between. Thread safe.
+// another thread calls keep_alive() for the times in between. Calls must not overlap.
 #pragma once
 
 #include <functional>
@@ -27,7 +27,7 @@ class member {
     void release();
     // How soon serve() should be called again.
     time_us patience() const;
-    // False while a call is running. Never blocks.
+    // Whether work is due and the owner is away.
     bool is_overdue() const;
     // Does what is overdue. It blocks to resolve a name or to get a token.
     void keep_alive() noexcept;

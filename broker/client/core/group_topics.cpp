@@ -29,8 +29,8 @@ bool group_topics::update(const std::string& topic, error_code error,
     // An election, for example, is no reason for a rebalance.
     if (error != error_code::unknown_topic_or_partition && is_retriable(error)) return false;
     state.partition_count = error == error_code::none ? partition_count : 0;
-    const bool is_new = std::exchange(state.error, error) != error;
-    return is_new && is_subscribed && error != error_code::none;
+    const bool differs = std::exchange(state.error, error) != error;
+    return differs && is_subscribed && error != error_code::none;
 }
 
 bool group_topics::is_known() const {

@@ -21,7 +21,7 @@ heartbeat_thread::~heartbeat_thread() {
     ended_.notify_all();
 }
 
-void heartbeat_thread::add(const std::shared_ptr<broker::client::member>& member) {
+void heartbeat_thread::add(const std::shared_ptr<shared_member>& member) {
     const std::scoped_lock lock(mutex_);
     members_.push_back(member);
 }
@@ -36,7 +36,9 @@ void heartbeat_thread::run() {
             member_list overdue;
             for (const auto& each : members_) {
                 const auto member = each.lock();
-                if (member && member->is_overdue()) overdue.push_back(each);
+                if (!member) continue;
+                const auto access = member->try_lock();
+                if (access && access->is_overdue()) overdue.push_back(each);
             }
             if (!overdue.empty()) start_helper(overdue);
         } catch (const std::bad_alloc&) {  // NOLINT(bugprone-empty-catch): the next turn retries
@@ -48,7 +50,9 @@ void heartbeat_thread::run() {
 void heartbeat_thread::start_helper(const member_list& overdue) {
     const auto serve = [overdue] {
         for (const auto& each : overdue) {
-            if (const auto member = each.lock()) member->keep_alive();
+            const auto member = each.lock();
+            if (!member) continue;
+            if (const auto access = member->try_lock()) access->keep_alive();
         }
     };
     std::list<helper> added(1);

@@ -10,7 +10,7 @@
 #include <thread>
 #include <vector>
 
-#include "broker/client/member.hpp"
+#include "connect/kafka/builtin/shared_member.hpp"
 
 namespace weir::connect::kafka::builtin {
 
@@ -22,10 +22,10 @@ class heartbeat_thread {
     ~heartbeat_thread();
 
     // The member is served for as long as it exists.
-    void add(const std::shared_ptr<broker::client::member>& member);
+    void add(const std::shared_ptr<shared_member>& member);
 
   private:
-    using member_list = std::vector<std::weak_ptr<broker::client::member>>;
+    using member_list = std::vector<std::weak_ptr<shared_member>>;
     struct helper {
         std::atomic<bool> is_done = false;
         std::jthread thread;

@@ -30,24 +30,24 @@ class member_adapter final : public group_member {
         : settings_(std::move(settings)),
           on_log_(options.on_log),
           events_(std::move(handlers)),
-          member_(std::make_shared<client::member>(settings_.client, settings_.group)) {
+          member_(std::make_shared<shared_member>(settings_.client, settings_.group)) {
         heartbeats_->add(member_);
     }
     ~member_adapter() override {
         try {
-            if (!is_closed_) member_->leave();
+            if (!is_closed_) member_->lock()->leave();
         } catch (const std::bad_alloc&) {  // NOLINT(bugprone-empty-catch): the session expires
         }
     }
 
     client_result<void> subscribe(const std::vector<std::string>& topics) override {
-        member_->subscribe(topics);
+        member_->lock()->subscribe(topics);
         return {};
     }
 
     void serve() override {
         for (;;) {
-            const auto news = member_->serve();
+            const auto news = member_->lock()->serve();
             for (const auto& each : news.problems)
                 report(each);
             if (!news.change) return;
@@ -56,13 +56,14 @@ class member_adapter final : public group_member {
                 events_.on_assigned(*assigned_);
             } else {
                 revoke();
-                member_->release();
+                member_->lock()->release();
             }
         }
     }
 
     milliseconds patience() const override {
-        return std::chrono::ceil<milliseconds>(std::chrono::microseconds(member_->patience()));
+        return std::chrono::ceil<milliseconds>(
+            std::chrono::microseconds(member_->lock()->patience()));
     }
 
     client_result<std::vector<assignment>> committed(const std::vector<assignment>& partitions,
@@ -70,7 +71,7 @@ class member_adapter final : public group_member {
         client::offset_entries wanted;
         for (const auto& each : partitions)
             wanted.push_back({each.topic, each.partition, -1, {}});
-        const auto found = member_->fetch_offsets(std::move(wanted), us_of(timeout));
+        const auto found = member_->lock()->fetch_offsets(std::move(wanted), us_of(timeout));
         if (!found) return std::unexpected(error_from(found.error()));
         std::vector<assignment> out;
         for (const auto& each : *found)
@@ -83,7 +84,7 @@ class member_adapter final : public group_member {
         client::offset_entries offsets;
         for (const auto& each : next)
             offsets.push_back({each.topic, each.partition, each.offset, each.metadata});
-        const auto done = member_->commit(std::move(offsets), us_of(timeout), gives_up);
+        const auto done = member_->lock()->commit(std::move(offsets), us_of(timeout), gives_up);
         if (!done) return std::unexpected(error_from(done.error()));
         return {};
     }
@@ -102,19 +103,21 @@ class member_adapter final : public group_member {
         return partitions;
     }
 
-    std::string id() const override { return member_->id(); }
-    std::int32_t generation() const override { return member_->generation(); }
+    std::string id() const override { return member_->lock()->id(); }
+    std::int32_t generation() const override { return member_->lock()->generation(); }
 
     void close() override {
         revoke();
         is_closed_ = true;
-        member_->leave();
+        member_->lock()->leave();
     }
 
   private:
     void revoke() {
-        if (const auto partitions = std::exchange(assigned_, std::nullopt))
-            events_.on_revoked(*partitions, member_->is_lost());
+        const auto partitions = std::exchange(assigned_, std::nullopt);
+        // The event may commit, so the member must be unlocked by then.
+        const bool is_lost = member_->lock()->is_lost();
+        if (partitions) events_.on_revoked(*partitions, is_lost);
     }
 
     void report(const client::group_problem& problem) {
@@ -130,7 +133,7 @@ class member_adapter final : public group_member {
     std::function<void(const log_event&)> on_log_;
     events events_;
     std::shared_ptr<heartbeat_thread> heartbeats_ = heartbeat_thread::shared();
-    std::shared_ptr<client::member> member_;
+    std::shared_ptr<shared_member> member_;
     std::optional<std::vector<assignment>> assigned_;
     std::int64_t outage_log_at_ms_ = 0;
     bool is_closed_ = false;

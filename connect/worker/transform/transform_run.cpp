@@ -9,7 +9,7 @@
 
 #include <algorithm>
 
-#include "base/prefetch.hpp"
+#include "base/pages/prefetch.hpp"
 #include "base/time/clock.hpp"
 #include "connect/worker/task/registry_wait.hpp"
 #include "connect/worker/task/task_memory.hpp"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/prefetch.hpp"
+#include "base/pages/prefetch.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
