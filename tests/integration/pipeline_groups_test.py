@@ -91,6 +91,11 @@ def run(node, admin, pipeline, records, taken, url):
     records.write(20, 2)
     arrives("what is in one that was made again before anybody looked")
     pipeline.stop()
+    pipeline.write('"session.timeout.ms" = 1000\n' + BODY.replace("URL", url))
+    pipeline.start()
+    wait_for(lambda: "group.min.session.timeout.ms" in pipeline.page("/health"), 30,
+             "/health explains a refused session timeout")
+    pipeline.stop()
     pipeline.write(LONG_SESSION + BODY.replace("URL", url))
     pipeline.start()
     wait_for(lambda: all(pipeline.metric(PARTITIONS, task=each) == 1 for each in (0, 1)), 30,

@@ -93,6 +93,7 @@ class member_adapter final : public group_member {
     client_result<std::vector<assignment>> find_offsets(std::vector<assignment> partitions,
                                                         milliseconds timeout) override {
         std::vector<client::reader::position> wanted;
+        wanted.reserve(partitions.size());
         for (const auto& each : partitions)
             wanted.push_back({each.topic, each.partition, each.offset});
         client::reader reader(settings_.client, settings_.fetch, {});

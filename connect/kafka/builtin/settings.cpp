@@ -337,6 +337,9 @@ std::expected<translated_settings, std::string> translate_member_settings(
     }
     if (out->group.poll_interval_max < out->group.session_timeout)
         return std::unexpected("max.poll.interval.ms below session.timeout.ms is not supported");
+    // The session would expire before each heartbeat.
+    if (out->group.heartbeat_interval >= out->group.session_timeout)
+        out->group.heartbeat_interval = out->group.session_timeout / 3;
     out->group.requires_stable_offsets = out->fetch.committed_only;
     return out;
 }

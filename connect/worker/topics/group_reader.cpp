@@ -49,6 +49,24 @@ std::string denial_text(const std::vector<std::string>& topics) {
     return "access is denied; the task needs Read on the topic " + base::join(topics, ", ");
 }
 
+// Why a coordinator keeps refusing a member, by Kafka's error code; empty for other errors.
+std::string_view join_refusal_of(std::int16_t code) {
+    switch (code) {
+        case 23:
+            return "its other members have another protocol or `assignment`; change that or "
+                   "`group`";
+        case 24:
+            return "the broker does not accept its name; change `group`";
+        case 26:
+            return "session.timeout.ms must lie between the broker's group.min.session.timeout.ms "
+                   "and group.max.session.timeout.ms";
+        case 81:
+            return "it has as many members as the broker's group.max.size allows";
+        default:
+            return {};
+    }
+}
+
 }  // namespace
 
 kafka::client_options reader_options_of(const task_setup& setup,
@@ -154,7 +172,8 @@ read_result group_reader::take_failure() {
 
 void group_reader::on_assigned(const partitions& what) {
     assigned_ = true;
-    last_problem_.clear();
+    if (!std::exchange(last_problem_, {}).empty())
+        setup_.control->set_read_trouble(denial_text(denied_));
     note_member();
     membership_ = {
         .group = group_, .member = consumer_->member_id(), .generation = consumer_->generation()};
@@ -231,6 +250,9 @@ void group_reader::on_problem(const kafka::consumer::problem& what) {
             if (what.error.code == kafka::group_denied)
                 return fail(
                     may_heal("access is denied; the task needs Read on the group " + group_));
+            if (const auto why = join_refusal_of(what.error.code); !why.empty())
+                setup_.control->set_read_trouble(
+                    fmt::format("cannot join the group {}: {}", group_, why));
             // The client retries; log each problem once.
             if (what.error.text == std::exchange(last_problem_, what.error.text)) return;
             const bool is_missing = what.error.code == unknown_topic_or_partition;

@@ -50,6 +50,8 @@ TEST(builtin_settings, a_member_takes_only_the_group_settings_that_it_implements
     EXPECT_EQ(made.group.strategy, broker::client::assignor::roundrobin);
     EXPECT_EQ(made.client.metadata_max_age, 1'000'000);
     EXPECT_TRUE(made.group.requires_stable_offsets);
+    EXPECT_EQ(member_with({{"heartbeat.interval.ms", "9000"}})->group.heartbeat_interval,
+              2'000'000);
     for (const auto& each : setting_list{{"group.instance.id", "a"},
                                          {"topic.blacklist", "a"},
                                          {"session.timeout", "1"},
