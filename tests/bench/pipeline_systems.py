@@ -94,7 +94,8 @@ class Weir(Mover):
         self.launch([self.program, "run", self.write("pipeline.toml", self.head + components)])
 
     def tail(self, path, topic):
-        self.run(f'[source.tail]\ntype = "file"\npaths = ["{path}"]\ntopic = "{topic}"\n'
+        # A shared broker keeps the position of each source's name.
+        self.run(f'[source.{topic}]\ntype = "file"\npaths = ["{path}"]\ntopic = "{topic}"\n'
                  f'delivery = "{self.delivery}"\n')
 
     def to_http(self, topic, port):
