@@ -2,7 +2,7 @@
 """Measures every row of the README's Performance table with one program on one machine, each beside
 the fastest peer. The other scripts of this folder take the measurements.
 
-    tests/bench/summary.py --write-docs                  half an hour on an idle machine
+    tests/bench/summary.py --write-docs                  40 minutes on an idle machine
     tests/bench/summary.py --only sync --write-docs      repeats one part and keeps the others
     tests/bench/summary.py --render --write-docs         writes the stored results again
     tests/bench/summary.py --quick                       tests the harness
