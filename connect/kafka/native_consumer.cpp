@@ -99,7 +99,7 @@ void native_consumer::rethrow() {
 
 void native_consumer::rebalance(rd_kafka_t* client, bool assigns,
                                 rd_kafka_topic_partition_list_t* list) {
-    // The group knows who has the partitions, whoever fetches them.
+    // If a partition_reader fetches the records, librdkafka gets an empty assignment.
     const list_owner none(rd_kafka_topic_partition_list_new(0));
     auto* fetched = fetching_.is_on ? list : none.get();
     if (assigns) {
