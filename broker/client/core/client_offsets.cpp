@@ -1,5 +1,6 @@
 // The part of client_core that adds the offsets of a consumer group to a transaction.
 #include "broker/client/core/client_core.hpp"
+#include "broker/client/core/request_topics.hpp"
 #include "broker/protocol/messages/add_offsets_to_txn_request.hpp"
 #include "broker/protocol/messages/add_offsets_to_txn_response.hpp"
 #include "broker/protocol/messages/txn_offset_commit_request.hpp"
@@ -56,14 +57,7 @@ void client_core::send_offsets(link& to, time_us now, effects& out) {
     request.group_id = offsets.group;
     request.member_id = offsets.member;
     request.generation_id = generation_id(offsets.generation);
-    for (const auto& each : offsets.entries) {
-        if (request.topics.empty() || request.topics.back().name != each.topic)
-            request.topics.emplace_back().name = each.topic;
-        auto& partition = request.topics.back().partitions.emplace_back();
-        partition.partition_index = partition_index(each.partition);
-        partition.committed_offset = offset(each.offset);
-        partition.committed_metadata = each.metadata;
-    }
+    add_committed(offsets.entries, request.topics);
     const auto version =
         to.choose(protocol::api_key::txn_offset_commit,
                   transaction_.implicit ? offsets_versions_implicit : offsets_versions);

@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include "broker/client/core/fetched_records.hpp"
+#include "broker/client/core/request_topics.hpp"
 #include "broker/protocol/messages/fetch_request.hpp"
 #include "broker/protocol/messages/fetch_response.hpp"
 #include "broker/protocol/messages/list_offsets_request.hpp"
@@ -44,13 +45,6 @@ bool skips_stale_metadata(read_partition& known, base::uuid topic_id, std::int32
 
 auto place_of(const partition_ref& of) {
     return std::tuple<std::string_view, std::int32_t>(of->topic, of->index);
-}
-
-// Entries of one topic in a row share one in the request.
-template <class Topics, class Name>
-auto& topic_in(Topics& topics, Name name, const std::string& wanted) {
-    if (topics.empty() || topics.back().*name != wanted) topics.emplace_back().*name = wanted;
-    return topics.back();
 }
 
 }  // namespace

@@ -82,6 +82,7 @@ class group_core final : public cluster_core {
     void on_committed(protocol::reader& in, std::int16_t version, time_us now);
     void on_fetched(protocol::reader& in, std::int16_t version, time_us now);
     void fail_call(error_code error, time_us now);
+    void start_call(offsets_call call);
     void finish_call(outcome<offset_entries> result);
 
     const group_settings group_;

@@ -1,5 +1,6 @@
 // The part of group_core that commits and fetches the group's offsets.
 #include "broker/client/core/group_core.hpp"
+#include "broker/client/core/request_topics.hpp"
 #include "broker/protocol/messages/offset_commit_request.hpp"
 #include "broker/protocol/messages/offset_commit_response.hpp"
 #include "broker/protocol/messages/offset_fetch_request.hpp"
@@ -15,42 +16,30 @@ constexpr link::version_range commit_versions{.min = 2, .max = 8};
 constexpr link::version_range fetch_offsets_versions{.min = 2, .max = 7};
 constexpr time_us call_retry_pause = 20 * us_per_ms;
 
-protocol::offset_commit_request commit_request_of(const offset_entries& entries) {
-    protocol::offset_commit_request request;
-    for (const auto& each : entries) {
-        if (request.topics.empty() || request.topics.back().name != each.topic)
-            request.topics.emplace_back().name = each.topic;
-        auto& partition = request.topics.back().partitions.emplace_back();
-        partition.partition_index = partition_index(each.partition);
-        partition.committed_offset = offset(each.offset);
-        partition.committed_metadata = each.metadata;
-    }
-    return request;
-}
-
 protocol::offset_fetch_request fetch_request_of(const offset_entries& entries) {
     protocol::offset_fetch_request request;
     auto& topics = request.topics.emplace();
-    for (const auto& each : entries) {
-        if (topics.empty() || topics.back().name != each.topic)
-            topics.emplace_back().name = each.topic;
-        topics.back().partition_indexes.emplace_back(each.partition);
-    }
+    using topic = std::remove_cvref_t<decltype(topics)>::value_type;
+    for (const auto& each : entries)
+        topic_in(topics, &topic::name, each.topic).partition_indexes.emplace_back(each.partition);
     return request;
 }
 
 }  // namespace
 
 void group_core::commit(offset_entries offsets) {
-    // A request must name each topic once.
-    std::ranges::sort(offsets, {}, &group_offsets::entry::topic);
-    call_ = offsets_call{.commits = true, .entries = std::move(offsets)};
-    result_.reset();
+    start_call({.commits = true, .entries = std::move(offsets)});
 }
 
 void group_core::fetch_offsets(offset_entries partitions) {
-    commit(std::move(partitions));
-    call_->commits = false;
+    start_call({.commits = false, .entries = std::move(partitions)});
+}
+
+void group_core::start_call(offsets_call call) {
+    // A request must name each topic once.
+    std::ranges::sort(call.entries, {}, &group_offsets::entry::topic);
+    call_ = std::move(call);
+    result_.reset();
 }
 
 void group_core::finish_call(outcome<offset_entries> result) {
@@ -69,7 +58,8 @@ void group_core::pump_call(time_us now, effects& out) {
     call_->correlation = next_correlation_;
     bool is_sent = false;
     if (call_->commits) {
-        auto request = commit_request_of(call_->entries);
+        protocol::offset_commit_request request;
+        add_committed(call_->entries, request.topics);
         request.group_id = group_.group;
         request.member_id = member_id_;
         request.generation_id_or_member_epoch = generation_id(generation_);
