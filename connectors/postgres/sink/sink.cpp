@@ -8,7 +8,7 @@ namespace weir::connectors::postgres {
 namespace {
 
 // Larger writes are no faster, and parsed records take three times their size.
-constexpr std::uint32_t write_bytes_max = 2 << 20;
+constexpr std::uint32_t write_bytes_max = 4 << 20;
 
 bool has_events(std::span<const weir_record> records) {
     return std::ranges::any_of(records, [](const weir_record& each) {
