@@ -66,7 +66,12 @@ void read_cluster(const config::document_value& from, reading& into) {
                 {.place = each.value->place, .key = key, .reason = std::move(*why)});
         }
         const auto made = kafka::translate_setting(each.name, *text);
-        if (!made.not_served.empty()) {
+        if (each.name == "partition.assignment.strategy") {
+            into.warnings.push_back(
+                {.place = each.value->place,
+                 .key = key,
+                 .reason = "has no effect; set `assignment` in a sink or a transform"});
+        } else if (!made.not_served.empty()) {
             into.warnings.push_back({.place = each.value->place,
                                      .key = key,
                                      .reason = "is not supported and has no effect"});

@@ -276,6 +276,12 @@ TEST(reader, the_client_setting_group_id_forms_no_group_of_workers) {
     EXPECT_THAT(texts_of(read.warnings), Contains(HasSubstr("set kafka.group")));
 }
 
+TEST(reader, warns_that_the_client_setting_of_the_assignor_has_no_effect) {
+    const auto read = read_texts(
+        {"[kafka]\nbootstrap = \"h:1\"\n\"partition.assignment.strategy\" = \"range\"\n"});
+    EXPECT_THAT(texts_of(read.warnings), Contains(HasSubstr("set `assignment`")));
+}
+
 TEST(reader, a_pipeline_has_a_broker_or_a_cluster) {
     const auto both = read_texts({"[broker]\n[kafka]\nbootstrap = \"h:1\"\n"});
     EXPECT_THAT(texts_of(both.errors),
