@@ -254,7 +254,8 @@ def unwrapping_sink_notices_a_reset(sync, source, change):
     reset(sync, "copy")
     sync.source("insert into items values (4)")
     sync.expect("select id from flat", *sync.source("select id from items"))
-    assert not sync.weir.trace("copy")
+    # If the deleted topic has failed the sink, that problem ends just after its first commit.
+    sync.until(lambda: not sync.weir.trace("copy"), "the copy has no problem")
 
 
 @full_scenario
