@@ -39,6 +39,7 @@ class local_run : private connect::data::result_listener {
     int rewinds() const { return rewinds_; }
 
     connect::data::stateful_transform& transform() const { return *transform_->stateful(); }
+    const connect::data::state_store& store() const { return store_; }
 
   private:
     bool on_result(const record&) override { return true; }

@@ -160,6 +160,13 @@ struct transform_status {
     std::string problem = {};
 };
 
+struct operator_description {
+    int depth = 0;  // its inputs follow it, one deeper
+    std::string name;
+    std::string keys;                    // the columns by which it stores or matches rows
+    std::optional<std::uint16_t> space;  // of its state
+};
+
 // take() replaces apply(), which it refuses.
 class stateful_transform : public stream_transform {
   public:
@@ -219,6 +226,8 @@ class stateful_transform : public stream_transform {
     virtual transform_status status() const = 0;
     // The operator that owns a space of the store, such as "join 2" or "table shop.orders".
     virtual std::string space_name(std::uint16_t space) const = 0;
+    // From each output down to its inputs. Empty while a rebuild is due.
+    virtual std::vector<operator_description> operators() const = 0;
 };
 
 }  // namespace weir::connect::data

@@ -46,6 +46,7 @@ struct stream_definition {
     bool missing_is_null = false;  // a column that the topic lacks is no error
     stream_input input = stream_input::automatic;
     bool is_tolerant = false;  // a bad record does not stop the task
+    bool keeps_state = false;  // also for SQL that needs none
     // For SQL that keeps state.
     bool emits_once = false;  // emit = "final"
     bool copies_late = false;

@@ -116,6 +116,7 @@ class applier {
         if (name == "input")
             to_.stream.input = data::stream_input_named(value.text).value_or(to_.stream.input);
         if (name == "missing_columns") to_.stream.missing_is_null = value.text == "null";
+        if (name == "stateful") to_.stream.keeps_state = value.integer != 0;
         if (name == "emit") to_.stream.emits_once = value.text == "final";
         if (name == "grace") to_.stream.grace_us = value.integer * 1000;
         if (name == "idle") to_.stream.idle_us = value.integer * 1000;
@@ -236,12 +237,16 @@ std::span<const shared_option> shared_options() {
 }
 
 std::vector<std::pair<std::string, std::string>> state_options(const component& of) {
-    return {{"emit", of.stream.emits_once ? "final" : "changes"},
-            {"grace", fmt::format("{}ms", of.stream.grace_us / 1000)},
-            {"idle", fmt::format("{}ms", of.stream.idle_us / 1000)},
-            {"late", of.late_topic},
-            {"on_gap", of.stream.accepts_gaps ? "accept" : "refuse"},
-            {"state_max", fmt::to_string(of.state_bytes_max)}};
+    std::vector<std::pair<std::string, std::string>> out = {
+        {"emit", of.stream.emits_once ? "final" : "changes"},
+        {"grace", fmt::format("{}ms", of.stream.grace_us / 1000)},
+        {"idle", fmt::format("{}ms", of.stream.idle_us / 1000)},
+        {"late", of.late_topic},
+        {"on_gap", of.stream.accepts_gaps ? "accept" : "refuse"},
+        {"state_max", fmt::to_string(of.state_bytes_max)}};
+    // Only if it is set, so that the checksums and REST answers of other transforms stay.
+    if (of.stream.keeps_state) out.emplace_back("stateful", "true");
+    return out;
 }
 
 const shared_option* find_shared(component_kind kind, std::string_view name) {

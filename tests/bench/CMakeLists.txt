@@ -52,6 +52,7 @@ weir_bench_test(bench_capture ${python} tests/bench/capture.py --quick
 weir_bench_test(bench_sync ${python} tests/bench/sync.py --quick --directory ${results}/sync)
 weir_bench_test(bench_three_nodes ${python} tests/bench/three_nodes.py --quick --without-kafka)
 weir_bench_test(bench_views ${python} tests/bench/views.py --quick --directory ${results}/views)
+weir_bench_test(bench_tpch ${python} tests/bench/tpch.py --quick --directory ${results}/tpch)
 weir_bench_test(bench_security ${python} tests/bench/security.py --quick --without-kafka
                 --repetitions 1)
 weir_bench_test(bench_connectors ${python} tests/bench/connectors.py --connectors 20

@@ -21,7 +21,9 @@ HEADINGS = {
     "p50_ms": "p50, ms", "p99_ms": "p99, ms", "commit_p50_ms": "commit p50, ms",
     "after_commit_p50_ms": "after commit p50, ms", "after_commit_p99_ms": "after commit p99, ms",
     "first_event_ms": "first event, ms", "anonymous_mib": "peak anonymous memory, MiB",
-    "file_mib": "file, MiB", "mean_mib": "mean memory, MiB",
+    "file_mib": "file, MiB", "mean_mib": "mean memory, MiB", "load_s": "load, s",
+    "state_mib": "state, MiB", "transaction_cpu_ms": "CPU ms per transaction",
+    "postgres_run_ms": "PostgreSQL's run, ms", "per_run": "transactions per run",
 }
 # For each script: the sections of the document, their tables, and the works in each table.
 SECTIONS = {
@@ -30,6 +32,7 @@ SECTIONS = {
     "avro": {"avro": [["snapshot", "backlog", "transform"]]},
     "views": {"count": [["count"]], "nexmark": [["q3", "q5", "q7", "q8", "q18"]],
               "views": [["latency"], ["restore"], ["large"]]},
+    "tpch": {"tpch": [["TPC-H"]]},
     "capture": {"drain": [["drain"]], "capture": [["snapshot"], ["latency"]]},
     "sync": {"sync": [["load", "changes", "wide load", "wide changes"], ["latency"], ["snapshot"]],
              "sink": [["sink load", "sink changes"]]},

@@ -175,6 +175,14 @@ def wait_until(condition, seconds, pause_s=0.01):
     return True
 
 
+def paced(count, per_second):
+    """Yields the numbers from 0, each when it is due."""
+    begin = time.monotonic()
+    for number in range(count):
+        time.sleep(max(begin + number / per_second - time.monotonic(), 0))
+        yield number
+
+
 def require(condition, seconds, what, pause_s=0.01):
     if not wait_until(condition, seconds, pause_s):
         raise AssertionError(f"not within {seconds} s: {what}")

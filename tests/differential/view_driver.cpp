@@ -15,7 +15,6 @@ namespace {
 namespace data = connect::data;
 using document = base::json::value;
 
-constexpr std::int64_t clock_us = 2'000'000'000'000'000;
 constexpr int partitions_per_topic = 2;
 
 class scenario final : data::result_listener {
@@ -25,6 +24,7 @@ class scenario final : data::result_listener {
         for (const auto& each : commands.items()) {
             const auto name = each["do"].string();
             safe_points_left_ = each["safe_points"].integer().value_or(0);
+            clock_us_ = each["now_us"].integer().value_or(clock_us_);
             if (name == "open") open(each);
             if (name == "write") log_.push_back(&each);
             if (name == "read") read(*each["count"].integer());
@@ -146,14 +146,14 @@ class scenario final : data::result_listener {
             if (!check(transform_->inspect(from, record))) return;
             if (from.role != data::input_role::unknown) return;
         }
-        check(transform_->take(from, record, clock_us));
+        check(transform_->take(from, record, clock_us_));
     }
 
     void publish(bool is_last) {
         do {
             read(INT64_MAX);
             if (is_last) transform_->end_input();
-            if (!error_.empty() || !check(transform_->publish(clock_us))) return;
+            if (!error_.empty() || !check(transform_->publish(clock_us_))) return;
         } while (transform_->take_rewind());
         committed_ = store_;
         auto state = document::object();
@@ -203,6 +203,7 @@ class scenario final : data::result_listener {
     std::unique_ptr<data::stateful_transform> transform_;
     std::vector<data::input_partition*> inputs_;
     std::vector<sql::result_column> columns_;
+    std::int64_t clock_us_ = 2'000'000'000'000'000;
     std::int64_t safe_points_left_ = 0;
     std::int64_t lag_ = 0;  // by how many offsets partition 1 is read behind partition 0
     std::string types_;

@@ -81,6 +81,7 @@ class Query:
     is_tolerant: bool = False
     is_sorted: bool = False
     key: set = None  # the names in the record's key, if they are checked
+    has_own_key: bool = True  # its key is selected, so none is made up
     has_total: bool = False  # an aggregate without GROUP BY
     # Over streams.
     emits_once: bool = False

@@ -18,12 +18,17 @@ from random import Random
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../integration"))
 from postgres_server import Postgres
 from tier import FULL
-from view_inputs import GRACE_SECONDS, SCHEMA, STREAMS, History, moment
+from view_analytics import AnalyticQueryMaker
+from view_inputs import GRACE_SECONDS, SCHEMA, START, STREAMS, History, moment
 from view_queries import FUNCTIONS, QueryMaker, for_postgres, for_weir, idioms
 from view_stream_queries import StreamQueryMaker
 
 CASES_PER_SEED = 14
+ANALYTIC_CASES_PER_SEED = 10
 SHOWN = 8
+# The clock of each step of a history of tables, in seconds. It passes the times of the rows.
+CLOCKS = [-100, 0, 0, 30, 60, 90, 121, 180, 84600, 84660, 90000, 200000]
+MADE_KEY = re.compile(r"r[0-9a-f]{32}(-\d+)?")
 TIME = re.compile(r"\d{4}-\d\d-\d\dT")
 DECODER = json.JSONDecoder(parse_float=Decimal)
 
@@ -47,6 +52,7 @@ def parsed(text):
 class Case:
     queries: dict  # the index of each step that is published: its query
     is_query: bool = False
+    has_clock: bool = False
     expected: dict = field(default_factory=dict)  # index: (rows, rows with an error)
 
 
@@ -73,6 +79,20 @@ def table_case(random, history):
     query = (maker().failing_view() if form < 0.42 else
              maker().guarded_view() if form < 0.55 else maker().view())
     return Case(dict.fromkeys(range(random.choice([0, 0, 4]), count), query))
+
+
+def analytic_case(random, history):
+    count, form = len(history.steps), random.random()
+    has_clock = form > 0.8
+
+    def maker():
+        return AnalyticQueryMaker(random, history.typed, has_clock)
+    if form < 0.15:
+        return Case({random.randrange(count): maker().query()}, is_query=True)
+    if form < 0.25:
+        return edited(random, count, lambda: maker().view())
+    return Case(dict.fromkeys(range(random.choice([0, 0, 4]), count), maker().view()),
+                has_clock=has_clock)
 
 
 def stream_case(random, history):
@@ -110,6 +130,7 @@ def ask_postgres(cursor, history, cases):
             if query := case.queries.get(index):
                 time = min((step.times[name] for name in streams_of(query)), default=0)
                 mark = "infinity" if step is history.steps[-1] else moment(time - GRACE_SECONDS)
+                mark = moment(CLOCKS[index]) if case.has_clock else mark
                 case.expected[index] = (rows_of(query.sql, mark),
                                         len(rows_of(query.failing, mark)) if query.failing else 0)
 
@@ -139,6 +160,8 @@ def commands_of(random, history, case):
                              "safe_points": random.randrange(4)})
             commands += random.choice([[{"do": "save"}], [{"do": "save"}, start], [start]])
         commands.append({"do": "publish", "is_last": case.is_query or step is history.steps[-1]})
+        if case.has_clock:
+            commands[-1]["now_us"] = (int(START.timestamp()) + CLOCKS[index]) * 10**6
     return commands
 
 
@@ -151,10 +174,14 @@ def compact(published, records, query):
             del published[key]
         else:
             published[key] = value
+            if MADE_KEY.fullmatch(key):
+                assert not query.has_own_key, "the selected key is not used"
+                continue
             assert "_key" in query.sql or parsed(key) <= parsed(value), f"wrong key: {key} {value}"
             assert not query.key or set(json.loads(key)) == query.key, f"wrong key: {key}"
     if "_key" not in query.sql:
-        assert len(set(map(parsed, published))) == len(published), "equal keys differ in bytes"
+        keys = [each for each in published if not MADE_KEY.fullmatch(each)]
+        assert len(set(map(parsed, keys))) == len(keys), "equal keys differ in bytes"
     if query.emits_once:
         ends = [dict(parsed(value))["window_end"] for value in published.values()]
         assert ends == sorted(ends), "final rows are out of order"
@@ -229,6 +256,8 @@ def run_seed(cursor, seed, keep, totals):
     history = empty.of_streams(has_late=seed % 9 == 0) if has_streams else empty.of_tables()
     cases = [(stream_case if has_streams else table_case)(random, history)
              for _ in range(CASES_PER_SEED)]
+    cases += [analytic_case(random, history)
+              for _ in range(0 if has_streams else ANALYTIC_CASES_PER_SEED)]
     for query in [] if has_streams else idioms(seed):
         cases.append(Case(dict.fromkeys(range(len(history.steps)), query)))
     ask_postgres(cursor, history, cases)

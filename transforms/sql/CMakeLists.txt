@@ -15,7 +15,7 @@ weir_library(weir_sql values/decimal.cpp values/decimal_math.cpp aggregate.cpp
   binding/result_rows.cpp row_steps.cpp binding/subquery.cpp functions/rows.cpp functions/like.cpp
   functions/text_format.cpp functions/time_making.cpp values/date_format_reader.cpp
   values/interval_reader.cpp values/match_search.cpp values/moment_reader.cpp
-  values/number_format.cpp values/time_tokens.cpp values/zone.cpp
+  values/number_format.cpp values/time_tokens.cpp values/zone.cpp functions/statistics.cpp
   COLD values/regex_syntax.cpp records/column_caveats.cpp member_sample.cpp
        syntax/name_suggestion.cpp records/record_columns.cpp binding/binder.cpp
        binding/call_binding.cpp binding/coercion.cpp functions/function_table.cpp syntax/parser.cpp
@@ -24,5 +24,5 @@ weir_library(weir_sql values/decimal.cpp values/decimal_math.cpp aggregate.cpp
        binding/named_arguments.cpp syntax/parse_tree.cpp binding/result_binding.cpp
        binding/select_binding.cpp syntax/select_reader.cpp binding/set_function.cpp
        syntax/stack_room.cpp syntax/tokens.cpp syntax/call_reader.cpp binding/group_binder.cpp
-       syntax/tree_text.cpp syntax/aliases.cpp
+       syntax/tree_text.cpp syntax/aliases.cpp syntax/row_comparison.cpp
   LINK weir_base weir_column_types weir_converters ${PG_QUERY_LIBRARY} weir_regex OpenSSL::Crypto)

@@ -17,7 +17,7 @@
 namespace weir::transforms::sql {
 namespace {
 
-constexpr std::array<std::string_view, 16> names = {"count",
+constexpr std::array<std::string_view, 22> names = {"count",
                                                     "sum",
                                                     "avg",
                                                     "min",
@@ -32,7 +32,13 @@ constexpr std::array<std::string_view, 16> names = {"count",
                                                     "jsonb_object_agg",
                                                     "json_object_agg",
                                                     "percentile_cont",
-                                                    "percentile_disc"};
+                                                    "percentile_disc",
+                                                    "stddev",
+                                                    "stddev_pop",
+                                                    "stddev_samp",
+                                                    "variance",
+                                                    "var_pop",
+                                                    "var_samp"};
 
 class count_of : public accumulator {
   public:
@@ -338,6 +344,10 @@ bool is_percentile(std::string_view name) {
     return name == "percentile_cont" || name == "percentile_disc";
 }
 
+bool is_variance(std::string_view name) {
+    return is_aggregate(name) && (name.starts_with("stddev") || name.starts_with("var"));
+}
+
 std::expected<aggregate_call, std::string> resolve_aggregate(std::string_view name, type argument) {
     aggregate_call out{.name = std::string(name), .argument = argument, .result = argument};
     const auto wrong = [&] {
@@ -373,14 +383,14 @@ std::expected<aggregate_call, std::string> resolve_aggregate(std::string_view na
         if (!is_coercible(argument, out.argument)) return wrong();
     } else if ((name == "sum" || name == "avg") && is_duration) {
         out.argument = out.result = {type_id::interval};
-    } else if (name == "sum" || name == "avg") {
+    } else if (name == "sum" || name == "avg" || is_variance(name)) {
         // Values of records may have a fraction.
         if (argument.id == type_id::dynamic) out.argument = out.result = {type_id::numeric};
         if (category_of(out.argument) != type_category::number) return wrong();
         const auto id = out.argument.id;
         const bool is_real = id == type_id::float4 || id == type_id::float8;
         const bool is_short = id == type_id::int2 || id == type_id::int4;
-        out.result = {is_real && name == "avg"    ? type_id::float8
+        out.result = {is_real && name != "sum"    ? type_id::float8
                       : is_real                   ? id
                       : is_short && name == "sum" ? type_id::int8
                                                   : type_id::numeric};

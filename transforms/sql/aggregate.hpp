@@ -13,6 +13,8 @@ namespace weir::transforms::sql {
 
 bool is_aggregate(std::string_view name);
 bool is_percentile(std::string_view name);
+// Also a standard deviation. These have no accumulator; group_binder computes them from sums.
+bool is_variance(std::string_view name);
 std::span<const std::string_view> aggregate_names();
 
 struct aggregate_call {

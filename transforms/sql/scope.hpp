@@ -11,6 +11,7 @@
 
 namespace weir::transforms::sql {
 
+class binder;
 struct syntax_node;
 
 struct found_column {
@@ -33,6 +34,11 @@ class scope {
     }
     virtual result<expression> bind_subquery(const syntax_node&, int at) {
         return refuse(at, "a subquery is not supported");
+    }
+    // IN, ANY or ALL with a subquery that reads a topic; otherwise nothing. `with` binds the left
+    // side.
+    virtual std::optional<result<expression>> bind_topic_comparison(const syntax_node&, binder&) {
+        return std::nullopt;
     }
     // Whether FROM has a column of this name. A member of untyped records does not count.
     virtual bool declares(std::string_view) const { return false; }

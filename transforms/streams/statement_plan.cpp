@@ -50,16 +50,26 @@ bool has_more_than_key(const json* row, const json* key) {
     return false;
 }
 
+std::optional<int> find_clock(const sql::syntax_node& of) {
+    if (of.kind == sql::node_kind::call && sql::is_clock_function(of.names.back())) return of.at;
+    for (const auto& each : of.arguments) {
+        if (const auto found = find_clock(each)) return found;
+    }
+    return std::nullopt;
+}
+
 }  // namespace
 
 [[gnu::cold]] result<std::unique_ptr<statement_plan>> statement_plan::bind(
     sql::select_statement syntax, sql::topic_shape shape, const data::stream_definition& options) {
+    const auto clock_at = syntax.where ? find_clock(*syntax.where) : std::nullopt;
     auto source = sql::row_source::bind(syntax, std::move(shape));
     if (!source) return std::unexpected(source.error());
     auto columns = projection::bind(syntax, (*source)->names(), options.is_tolerant);
     if (!columns) return std::unexpected(columns.error());
     std::unique_ptr<statement_plan> out(
         new statement_plan(std::move(*source), std::move(*columns)));
+    out->clock_at_ = clock_at;
     out->is_log_ = out->source_->row().uses("_op") || out->row().reads_old_row();
     const auto avro_types = options.writes_avro_values ? out->bind_avro() : data::typed_columns();
     if (!avro_types) return std::unexpected(avro_types.error());
@@ -177,6 +187,10 @@ result<void> statement_plan::apply(const plan_input& input) {
         return {};
     }
     if (is_log_ || (!removes && record.change.empty())) return write_rows(input);
+    if (clock_at_) [[unlikely]]
+        row().warn(*std::exchange(clock_at_, std::nullopt),
+                   "a row is compared with the clock only when it changes, so it does not leave "
+                   "the output as time passes; for that, set stateful = true");
     if (record.row != nullptr) targets_check_.take(record, input.decoder, input.in.memory);
     const auto first = input.out.size();
     auto done = removes || may_replace_row(record) ? write_change(input) : write_rows(input);

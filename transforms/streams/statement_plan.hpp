@@ -63,7 +63,8 @@ class statement_plan {
     target_check targets_check_;
     std::optional<event_format> events_;
     std::optional<sql::problem> avro_misfit_;
-    bool is_log_ = false;  // it reads _op or _before: each change is a row
+    bool is_log_ = false;          // it reads _op or _before: each change is a row
+    std::optional<int> clock_at_;  // of now() in WHERE, until the warning about it
     bool copies_value_ = false;
     // The types header of a row, by its role; empty: none.
     std::string result_types_;

@@ -58,6 +58,8 @@ void dataflow::push_event(std::size_t input, input_cells cells) {
         each.scan->push(1, 0);
         if (each.is_timed && !in_.event.has_time && !in_.event.error) each.scan->probe();
     }
+    for (auto* each : event_watchers_)
+        each->end_event();
     for (const auto& each : gates_)
         each->release();
 }

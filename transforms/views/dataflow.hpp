@@ -33,6 +33,8 @@ class dataflow {
     std::int64_t closing_time(std::int64_t time_us) const;
     // Empty if no operator has that space.
     std::string_view space_name(std::uint16_t space) const;
+    // Nothing if the node has no state of its own.
+    std::optional<std::uint16_t> space_of(const plan_node& node) const;
 
   private:
     struct scan_input {
@@ -44,6 +46,7 @@ class dataflow {
 
     void add(const plan_node& node, row_target next, bool is_timed);
     operator_pointer make(const plan_node& node, row_target next);
+    void connect_shares();
     void load(const scan_input& into, input_cells cells);
     bool differs(const scan_input& of, const table_change& change);
 
@@ -52,8 +55,10 @@ class dataflow {
     const query_output& query_;
     std::vector<operator_pointer> operators_;  // each after its inputs
     std::vector<std::unique_ptr<event_gate>> gates_;
+    std::vector<row_operator*> event_watchers_;
     std::vector<std::vector<scan_input>> scans_;  // by input
     std::vector<std::string> space_names_;
+    std::vector<const plan_node*> space_owners_;
     bool has_stale_lookups_ = true;
     std::array<std::string, 2> compared_;
 };

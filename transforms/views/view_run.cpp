@@ -215,6 +215,7 @@ outcome view_run::take_event(partition_state& from, const input_record& record,
     const auto& value = record.value;
     const bool is_row = value.row != nullptr || (input.is_log && !value.is_tombstone());
     if (!is_row || value.record->offset < from.start_offset) return {};
+    context.now_us = now_us;
     if (builder.flow() == nullptr || context.is_replaying || state.is_checking_deletes)
         [[unlikely]] {
         if (auto ready = builder.current() == nullptr ? outcome() : prepare_flow(); !ready)
@@ -229,6 +230,7 @@ outcome view_run::take_event(partition_state& from, const input_record& record,
     event.clock_us = time_ms > 0 && time_ms < now_us / 1000 ? time_ms * 1000 : now_us;
     event.time_limit_us = now_us + future_us_max;
     event.time_us = event.late_time_us = data::no_time;
+    event.is_displaced = false;
     builder.flow()->push_event(from.input, input.reader.convert(*row, context.memory));
     if (event.error) {
         const auto why = *std::exchange(event.error, std::nullopt);
@@ -239,11 +241,8 @@ outcome view_run::take_event(partition_state& from, const input_record& record,
         note_replayed_event(state, *builder.flow(), from.input);
     const bool was_judged =
         record.is_read_again && (context.is_replaying || context.reopened.empty());
-    if (event.late_time_us != data::no_time && !was_judged) {
-        const auto closed_us = std::max(context.watermark_us, context.closed_us);
-        listener_.on_late(*value.stored, std::min(closed_us, time_us_max) + options_.grace_us -
-                                             event.late_time_us);
-    }
+    if (!was_judged && (event.late_time_us != data::no_time || event.is_displaced)) [[unlikely]]
+        report_late(*value.stored);
     if (event.time_us <= from.time_us) return {};
     if (event.time_us >= from.mark_at_us) [[unlikely]] {
         from.marks.add({value.record->offset, from.time_us});
@@ -258,6 +257,18 @@ outcome view_run::take_event(partition_state& from, const input_record& record,
     slowest_ = bound.holder;
     move_watermark(bound.time_us);
     return {};
+}
+
+void view_run::report_late(const data::topic_record& record) {
+    const auto& context = state.context;
+    const auto time_us = context.event.late_time_us;
+    const auto closed_us = std::min(std::max(context.watermark_us, context.closed_us), time_us_max);
+    listener_.on_late(record,
+                      options_.grace_us + (time_us == data::no_time ? 0 : closed_us - time_us));
+    if (context.event.is_displaced && !std::exchange(has_displaced_, true))
+        state.warn(
+            "a duplicate sorts before the event that was already counted, so it is late whatever "
+            "`grace` is; to keep the first that arrives, leave out that order");
 }
 
 // ---- cuts --------------------------------------------------------------------------------------
@@ -289,6 +300,7 @@ void view_run::move_watermark_at_cut(std::int64_t now_us) {
 }
 
 outcome view_run::check_state() const {
+    if (state.context.clock_error) return fatal(*state.context.clock_error);
     if (state.context.has_outgrown_plan)
         return fatal({-1, fmt::format("a function in the select list has returned no row or "
                                       "several, and the state of an earlier release gives right "
@@ -322,7 +334,7 @@ std::expected<bool, data::stream_error> view_run::publish_results(std::int64_t n
     if (is_query) definition_.query.on_columns(builder.current()->results.front().query_columns);
     move_watermark_at_cut(now_us);
     builder.flow()->close();
-    if (context.is_replaying || context.is_damaged || context.has_outgrown_plan) return false;
+    if (context.is_replaying || !check_state()) return false;
     row_errors errors(context);
     if (!options_.is_tolerant) blocked_ = errors.first();
     if (blocked_ && is_query) return fatal({blocked_->at, blocked_->reason});
@@ -353,6 +365,7 @@ const view_input* view_run::awaited_input() const {
 
 std::expected<bool, data::stream_error> view_run::publish(std::int64_t now_us) {
     blocked_.reset();
+    state.context.now_us = now_us;
     std::expected<bool, data::stream_error> out = false;
     if (builder.current() == nullptr) {
         const auto& why = builder.misfit();

@@ -44,6 +44,7 @@ class view_run {
     outcome prepare_flow();
     const view_input* awaited_input() const;
     std::string problem() const;
+    void report_late(const data::topic_record& record);
     void move_watermark(std::int64_t time_us);
     void move_watermark_at_cut(std::int64_t now_us);
     std::expected<bool, data::stream_error> publish_results(std::int64_t now_us);
@@ -58,7 +59,8 @@ class view_run {
     std::optional<data::stream_problem> blocked_;
     bool has_ended_ = false;
     bool has_published_ = false;  // in this run
-    bool has_skipped_ = false;    // a bad record that was read again
+    bool has_displaced_ = false;
+    bool has_skipped_ = false;  // a bad record that was read again
 };
 
 }  // namespace weir::transforms::views

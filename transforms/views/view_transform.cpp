@@ -7,6 +7,7 @@
 #include "transforms/sql/syntax/aliases.hpp"
 #include "transforms/sql/syntax/parser.hpp"
 #include "transforms/streams/sql_transform.hpp"
+#include "transforms/views/explanation.hpp"
 #include "transforms/views/plan/planner.hpp"
 #include "transforms/views/plan/statement_traits.hpp"
 #include "transforms/views/view_run.hpp"
@@ -129,6 +130,12 @@ class view_transform final : public data::stateful_transform {
         return name.empty() ? run_->state.space_name(space) : std::string(name);
     }
 
+    std::vector<data::operator_description> operators() const override {
+        const auto* flow = run_->builder.flow();
+        return flow == nullptr ? std::vector<data::operator_description>()
+                               : explain(run_->state, *flow);
+    }
+
     problem_list missing_columns() const override { return missing(&row_reader::missing_columns); }
     problem_list missing_members() const override { return missing(&row_reader::missing_members); }
 
@@ -178,17 +185,19 @@ result<void> check_statement(const sql::select_statement& statement, const state
     if (traits.topics.empty() && !traits.has_window)
         return refuse(statement.at, "FROM is missing: name a topic, FROM \"logs.raw\"");
     if (options.is_query) return {};
-    if (!traits.is_stateful)
+    if (!traits.is_stateful && !options.definition.keeps_state)
         return refuse(statement.at,
                       "a stateless statement is not supported beside a stateful one; move it to "
-                      "its own transform");
+                      "its own transform, or set stateful = true");
     if (options.definition.format == data::stream_format::debezium)
         return refuse(statement.at,
                       "format = \"debezium\" is not supported in a stateful transform");
     if (const auto* call = traits.changing_call)
-        return refuse(call->at, call->names.back() +
-                                    "() is not supported in a stateful transform, whose rows must "
-                                    "change only with its input; for recent events, use a window");
+        return refuse(
+            call->at,
+            call->names.back() +
+                "() is not supported here in a stateful transform; only the clock "
+                "may change, in a comparison such as created_at > now() - interval '30 days'");
     return {};
 }
 
@@ -245,7 +254,7 @@ data::made_stream make_transform_with_cache(const data::stream_definition& defin
                                             std::optional<std::size_t> cache_bytes) {
     auto parsed = sql::parse(definition.sql);
     const auto is_stateful = [](const auto& each) { return traits_of(each).is_stateful; };
-    if (!parsed || std::ranges::none_of(*parsed, is_stateful))
+    if (!parsed || (!definition.keeps_state && std::ranges::none_of(*parsed, is_stateful)))
         return streams::make_sql_transform(definition);
     return make_view({.options = {.definition = definition, .cache_bytes = cache_bytes},
                       .statements = std::move(*parsed)});

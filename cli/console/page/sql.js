@@ -43,11 +43,11 @@ function query_box(page) {
   let skip_errors = "skip_errors" in page.query;
 
   // With a format, the result is saved as a file.
-  function run(format) {
+  function run(format, explain) {
     if (!query.trim()) return editor.focus();
     job?.cancel();
     replace_query({q: query, skip_errors: skip_errors ? 1 : null});
-    const body = {query, skip_errors, format};
+    const body = {query, skip_errors, format, explain};
     const on_done = (done) => format && save_output(done, `query.${format}`);
     job = start_job(page, "sql", body, {on_done});
     if (!format) result = sql_result(job);
@@ -74,6 +74,7 @@ function query_box(page) {
       }),
       h("div.row",
         button("Run", () => run(), {kind: "primary", "aria-keyshortcuts": "Control+Enter"}),
+        button("Explain", () => run(undefined, true)),
         job_progress(job) || h("span.muted.minor", "Ctrl+Enter"),
         h("div.row.actions",
           h("label.row", h("input", {type: "checkbox", checked: skip_errors, onchange}),

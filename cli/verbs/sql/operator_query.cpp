@@ -17,10 +17,11 @@ namespace {
 class operator_query final : public local_run {
   public:
     operator_query(std::unique_ptr<connect::data::stream_transform> query, cluster_access cluster,
-                   query_printer& printer)
+                   query_printer& printer, bool explains)
         : local_run(std::move(query)),
           plan_{.cluster = std::move(cluster), .start = start_at::beginning, .to_end = true},
-          printer_(printer) {
+          printer_(printer),
+          explains_(explains) {
         for (const auto& route : transform().routes()) {
             if (std::ranges::count(plan_.topics, route.from) == 0)
                 plan_.topics.push_back(route.from);
@@ -53,7 +54,7 @@ class operator_query final : public local_run {
 
     // An error is one of the query, as above.
     outcome run() {
-        while (!printer_.has_failed()) {
+        while (!printer_.has_failed() && !store().has_failed()) {
             const auto before = std::pair(rewinds(), unread());
             const auto misfit = transform().status().misfit;
             if (misfit && !has_unseen_input())
@@ -63,10 +64,12 @@ class operator_query final : public local_run {
             } else if (print_result()) {
                 break;
             }
-            if (before == std::pair(rewinds(), unread()))
+            if (before == std::pair(rewinds(), unread()) && !store().has_failed())
                 printer_.fail_with("the inputs of the query wait for each other");
         }
-        if (!printer_.has_failed()) add_warnings();
+        if (printer_.has_failed()) return {};
+        if (explains_) print_operators();
+        add_warnings();
         return {};
     }
 
@@ -107,11 +110,46 @@ class operator_query final : public local_run {
         return false;
     }
 
+    // The sizes are of interest while the last windows are open, and also if rows have errors.
     bool print_result() {
-        transform().end_input();
+        if (!explains_) transform().end_input();
+        const auto before = rewinds();
         const auto published = publish(now_us_);
-        if (!published) printer_.fail_with(published.error().problem.reason);
-        return published.value_or(false);
+        if (!published) fail_unless_full(published.error().problem.reason);
+        return published.value_or(false) || (explains_ && before == rewinds());
+    }
+
+    void fail_unless_full(const std::string& reason) {
+        if (!explains_ || !store().has_failed()) printer_.fail_with(reason);
+    }
+
+    void print_operators() {
+        namespace sql = transforms::sql;
+        const auto operators = transform().operators();
+        if (operators.empty()) {
+            const auto blocked = transform().status().blocked;
+            return printer_.fail_with(
+                blocked ? blocked->reason : "the tables alone exceed the limit of a query's state");
+        }
+        constexpr sql::type count = {sql::type_id::int8};
+        const sql::result_column columns[] = {{"operator", sql::text_type},
+                                              {"keys", sql::text_type},
+                                              {"entries", count},
+                                              {"bytes", count}};
+        printer_.set_columns(columns);
+        auto usage = store().usage();
+        for (const auto& [depth, name, keys, space] : operators) {
+            const auto indented = std::string(static_cast<std::size_t>(depth) * 2, ' ') + name;
+            const sql::datum row[] = {
+                sql::text_datum(indented), sql::text_datum(keys),
+                space ? sql::integer_datum(usage[*space].keys) : sql::datum(),
+                space ? sql::integer_datum(usage[*space].bytes) : sql::datum()};
+            printer_.add(row);
+        }
+        if (store().has_failed())
+            printer_.warn(
+                fmt::format("reading stopped at {} MiB of state, so the view would be larger",
+                            state_bytes_max >> 20));
     }
 
     // One pass is enough, unless the query moves offsets back or makes a partition wait.
@@ -138,7 +176,9 @@ class operator_query final : public local_run {
         reader_.reset();
     }
 
-    bool continues() const { return !printer_.has_failed() && pass_ == rewinds(); }
+    bool continues() const {
+        return !printer_.has_failed() && !store().has_failed() && pass_ == rewinds();
+    }
 
     void take_message(const connect::kafka::message& next) {
         // Records arrive in runs of one partition.
@@ -152,7 +192,7 @@ class operator_query final : public local_run {
         if (taken) {
             from.waits = !*taken;
         } else if (taken.error().is_of_statement) {
-            printer_.fail_with(taken.error().problem.reason);
+            fail_unless_full(taken.error().problem.reason);
         } else if (read.offset > from.rejected) {
             from.rejected = read.offset;
             printer_.reject(read, taken.error().problem.reason);
@@ -180,6 +220,7 @@ class operator_query final : public local_run {
 
     read_plan plan_;
     query_printer& printer_;
+    bool explains_;
     std::unique_ptr<topic_reader> reader_;
     // Both have the order of partitions().
     std::vector<connect::data::partition_facts> facts_;
@@ -191,10 +232,21 @@ class operator_query final : public local_run {
     connect::data::arena memory_;
 };
 
+// SQL that needs emit = "final" gets it.
+connect::data::made_stream make_explained(connect::data::stream_definition definition) {
+    definition.to = "output";
+    definition.keeps_state = true;
+    auto out = transforms::views::make_transform(definition);
+    if (out) return out;
+    definition.emits_once = true;
+    auto other = transforms::views::make_transform(definition);
+    return other ? std::move(other) : std::move(out);
+}
+
 }  // namespace
 
 int run_operator_query(connect::data::stream_definition definition, const broker_choice& broker,
-                       query_printer& printer) {
+                       query_printer& printer, bool explains) {
     const auto refuse = [&](const connect::data::stream_problem& what) {
         return refuse_query(definition.sql, {.at = what.at, .text = what.reason});
     };
@@ -206,12 +258,14 @@ int run_operator_query(connect::data::stream_definition definition, const broker
     auto cluster = cluster_of(broker);
     if (!cluster) return exit_usage;
     definition.registries = find_registries(broker, *cluster);
-    auto made = transforms::views::make_query(
-        definition, {.on_columns = [&](auto columns) { printer.set_columns(columns); },
-                     .on_row = on_row,
-                     .now_us = base::wall_us()});
+    auto made = explains ? make_explained(definition)
+                         : transforms::views::make_query(
+                               definition,
+                               {.on_columns = [&](auto columns) { printer.set_columns(columns); },
+                                .on_row = on_row,
+                                .now_us = base::wall_us()});
     if (!made) return refuse(made.error().front());
-    operator_query query(std::move(*made), std::move(*cluster), printer);
+    operator_query query(std::move(*made), std::move(*cluster), printer, explains);
     auto done = query.prepare();
     if (done) done = query.run();
     if (!done && done.error().is_of_registry) return fail("sql", done.error().problem.reason);

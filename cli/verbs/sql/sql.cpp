@@ -37,6 +37,7 @@ struct sql_options {
     bool json = false;
     bool keeps_formulas = false;
     bool follow = false;
+    bool explains = false;
     bool skip_errors = false;
     bool quiet = false;
 };
@@ -63,6 +64,8 @@ std::optional<int> parse_sql(const arguments& given, sql_options& into) {
         {"--follow,-f", &into.follow,
          "Wait for new records, starting at the end unless the query sets a lower "
          "bound on _timestamp"},
+        {"--explain", &into.explains,
+         "Run the query as a view, and print its operators with their keys and sizes"},
         {"--skip-errors", &into.skip_errors, "Skip records for which the query fails"},
         {"--quiet,-q", &into.quiet, "Do not print progress to standard error"},
     };
@@ -177,9 +180,11 @@ int run_sql(const arguments& given) {
     const auto now_us = base::wall_us();
     const auto& statement = parsed->front();
     const auto input = connect::data::stream_input_named(options.input).value_or(stream_input{});
+    if (options.follow && options.explains)
+        return refuse({.at = -1, .text = "--follow cannot be used with --explain"});
     std::signal(SIGPIPE, SIG_IGN);
     query_printer printer(printing_of(options));
-    if (transforms::views::needs_operators(statement)) {
+    if (options.explains || transforms::views::needs_operators(statement)) {
         if (options.follow) {
             return refuse({.at = -1,
                            .text = "--follow cannot be used with joins, unions, ranks or windows; "
@@ -187,7 +192,7 @@ int run_sql(const arguments& given) {
         }
         return run_operator_query(
             {.sql = text, .input = input, .is_tolerant = options.skip_errors, .accepts_gaps = true},
-            options.broker, printer);
+            options.broker, printer, options.explains);
     }
     auto asked = query::prepare(statement, now_us, {.input = input});
     if (!asked && !asked.error().depends_on_columns) return refuse(asked.error());

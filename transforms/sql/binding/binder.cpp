@@ -125,6 +125,13 @@ result<expression> binder::bind_node(const node& of) {
             return bind_subscript(of);
         case node_kind::call_filter:
             return refuse(of.at, "FILTER is allowed only with an aggregate function");
+        case node_kind::row:
+            return refuse(of.at,
+                          "ROW(...) is supported only beside another row, or before IN (SELECT "
+                          "...) over a topic");
+        case node_kind::grouping_set:
+            return refuse(of.at, "grouping sets are not supported without a topic");
+        case node_kind::frame:
         case node_kind::partition_key:
         case node_kind::sort_key:
             return refuse(of.at, "ORDER BY within a call is allowed only in an aggregate function");

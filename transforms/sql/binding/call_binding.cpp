@@ -45,9 +45,8 @@ std::string suggestion_for(std::string_view name) {
 }
 
 bool is_unsupported_aggregate(std::string_view name) {
-    constexpr std::string_view names[] = {
-        "any_value", "bit_and",    "bit_or",      "bit_xor", "corr",     "covar_pop", "covar_samp",
-        "stddev",    "stddev_pop", "stddev_samp", "var_pop", "var_samp", "variance"};
+    constexpr std::string_view names[] = {"any_value", "bit_and",   "bit_or",    "bit_xor",
+                                          "corr",      "covar_pop", "covar_samp"};
     return name.starts_with("regr_") || std::ranges::count(names, name) > 0;
 }
 
@@ -153,19 +152,20 @@ std::vector<type> binder::open_types_of(std::span<const expression> of) {
 }
 
 result<expression> binder::bind_call(std::string_view name, const syntax_node& of) {
-    if (is_aggregate(name))
+    if (is_aggregate(name) && !of.is_over)
         return refuse(of.at, fmt::format("{} is an aggregate, which is not allowed here", name));
     if (is_unsupported_aggregate(name))
         return refuse(of.at, fmt::format("the aggregate {} is not supported; the aggregates are {}",
                                          name, fmt::join(aggregate_names(), ", ")));
     if (of.is_over)
-        return refuse(of.at, fmt::format("{}() OVER (...) is not supported here: select it in a "
-                                         "subquery over a topic, and limit it with <, <= or =",
+        return refuse(of.at, fmt::format("{}() OVER (...) is not supported here: it belongs in the "
+                                         "select list or ORDER BY of a select over a topic",
                                          name));
+    if (name == "grouping") return refuse(of.at, "GROUPING needs GROUP BY over a topic");
     if (of.is_within_group)
         return refuse(of.at, fmt::format("{} with WITHIN GROUP is not supported{}", name,
                                          suggestion_for(name)));
-    if (is_ranking(name))
+    if (is_window_function(name))
         return refuse(of.at, fmt::format("window function {} requires an OVER clause", name));
     const auto last = of.arguments.empty() ? node_kind::null : of.arguments.back().kind;
     const bool has_clause = last == node_kind::call_filter || last == node_kind::sort_key;

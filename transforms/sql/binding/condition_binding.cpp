@@ -122,6 +122,7 @@ result<expression> binder::bind_in_list(const syntax_node& of) {
 }
 
 result<expression> binder::bind_any_of(const syntax_node& of) {
+    if (auto joined = names_.bind_topic_comparison(of, *this)) return std::move(*joined);
     auto arguments = bind_all(of.arguments);
     if (!arguments) return std::unexpected(arguments.error());
     names_.note_call(of.text, *arguments);

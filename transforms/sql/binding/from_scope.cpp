@@ -254,14 +254,26 @@ void from_scope::note_call(std::string_view name, std::span<const expression> ar
     state.row.note_call(name, arguments);
 }
 
+std::optional<result<expression>> from_scope::bind_topic_comparison(const syntax_node& of,
+                                                                    binder& with) {
+    const auto& rows = of.arguments.back();
+    if (subqueries == nullptr || rows.kind != node_kind::array_select ||
+        topic_of(*rows.select) == nullptr)
+        return std::nullopt;
+    return subqueries->bind_topic_comparison(of, with);
+}
+
 found_column from_scope::use(const table_column& column) {
+    auto value = column.value;
+    const bool is_taken = state.innermost != nullptr && state.innermost->take_outer(value);
     for (auto* each = &steps; each != column.owner && each->outer != nullptr; each = each->outer)
-        each->reads.push_back(column.value);
-    if (const auto& derived = column.value.derived; derived && derived->name.empty())
+        each->reads.push_back(value);
+    if (const auto& derived = value.derived; derived && derived->name.empty())
         derived->name = column.name;
     if (auto* owner = column.owner)
         owner->level_needed = std::max(owner->level_needed, column.level);
-    return {.value = column.value, .is_outer = column.owner != &steps && steps.outer != nullptr};
+    return {.value = std::move(value),
+            .is_outer = is_taken || (column.owner != &steps && steps.outer != nullptr)};
 }
 
 result<found_column> from_scope::find_name(names_view names, int at, bool prefers_row) {
@@ -403,7 +415,10 @@ from_scope::lookup from_scope::find_in_sources(tables_view tables, names_view na
                                   name));
     if (has_rival && least != column_match::assumed) return refuse_ambiguous(name, at);
     auto out = best->find(names, at);
-    if (out) out->is_outer = use({.value = *out->value}).is_outer;
+    if (!out) return out;
+    auto used = use({.value = std::move(*out->value)});
+    out->value = std::move(used.value);
+    out->is_outer = used.is_outer;
     return out;
 }
 

@@ -20,6 +20,8 @@ class no_names final : public scope {
     }
 };
 
+class topic_subqueries;
+
 // What all selects of one statement share.
 struct statement_state {
     record_row row;
@@ -27,7 +29,8 @@ struct statement_state {
     std::size_t rows = 0;  // see row_steps
     bool has_topic = false;
     std::size_t loops = 0;
-    std::size_t size = 0;  // of the inner selects, as often as each is bound
+    std::size_t size = 0;                   // of the inner selects, as often as each is bound
+    topic_subqueries* innermost = nullptr;  // of the selects that are being bound
 
     result<void> grow(std::size_t nodes, int at);
 };
@@ -67,6 +70,9 @@ class topic_subqueries {
   public:
     virtual ~topic_subqueries() = default;
     virtual result<expression> bind_topic_subquery(const syntax_node& of) = 0;
+    virtual result<expression> bind_topic_comparison(const syntax_node& of, binder& with) = 0;
+    // Sees the value of each name. True if it has replaced columns of an enclosing select in it.
+    virtual bool take_outer(expression& value) = 0;
 };
 
 struct table_column {
@@ -108,6 +114,8 @@ class from_scope final : public scope {
     result<found_column> find(std::span<const std::string> names, int at) override;
     result<found_column> find_row(std::span<const std::string> names, int at) override;
     result<expression> bind_subquery(const syntax_node& of, int at) override;
+    std::optional<result<expression>> bind_topic_comparison(const syntax_node& of,
+                                                            binder& with) override;
     bool declares(std::string_view name) const override;
     void note_call(std::string_view name, std::span<const expression> arguments) override;
     void complete_constant(expression& of) override { state.row.complete_constant(of); }

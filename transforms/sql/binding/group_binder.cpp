@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <functional>
 
+#include "transforms/sql/binding/from_scope.hpp"
+
 namespace weir::transforms::sql {
 namespace {
 
@@ -12,7 +14,7 @@ namespace {
 constexpr std::size_t group_values_max = 1000;
 
 bool is_aggregate_call(const syntax_node& of) {
-    return of.kind == node_kind::call && is_aggregate(of.names.back());
+    return of.kind == node_kind::call && !of.is_over && is_aggregate(of.names.back());
 }
 
 bool has_aggregate(const syntax_node& of) {
@@ -152,7 +154,7 @@ result<void> bind_count(const std::optional<syntax_node>& of, binder& with, std:
 }
 
 group_binder::group_binder(scope& names, connect::data::arena& constants)
-    : binder(names, constants), scope_(names), inner_(names, constants) {}
+    : binder(names, constants), scope_(names), constants_(constants), inner_(names, constants) {}
 
 bool group_binder::allows_ungrouped(const expression&) {
     return false;
@@ -258,7 +260,37 @@ result<expression> group_binder::add_aggregate(const syntax_node& of) {
     if (!done) return std::unexpected(done.error());
     if (of.is_distinct) order_by_arguments(use);
     if (!name.ends_with("_agg") && !is_percentile(name)) use.order.clear();
-    return add_value(of, place_aggregate(std::move(use)), is_open);
+    return add_value(of, is_variance(name) ? place_variance(use) : place_aggregate(std::move(use)),
+                     is_open);
+}
+
+// A variance follows from the count, the sum and the sum of the squares, which are all exact.
+result<expression> group_binder::place_variance(const aggregate_use& use) {
+    constexpr type exact = {type_id::numeric};
+    const auto& name = use.call.name;
+    if (use.call.is_distinct)
+        return refuse(use.at, fmt::format("DISTINCT is not supported in {}", name));
+    no_names none;
+    binder plain(none, constants_);
+    const auto& written = use.arguments.front();
+    const auto value = use.call.result == exact
+                           ? plain.coerce(written, exact, cast_context::implicit)
+                           : plain.bind_call_of("(precise)", use.at, {written});
+    const auto square = value ? plain.bind_call_of("*", use.at, {*value, *value}, true) : value;
+    if (!square) return square;
+    std::vector<expression> parts;
+    for (const auto& [function, argument] :
+         {std::pair("count", *value), std::pair("sum", *value), std::pair("sum", *square)}) {
+        auto part = place_aggregate(
+            {*resolve_aggregate(function, exact), {argument}, use.filter, {}, use.at});
+        if (!part) return part;
+        parts.push_back(std::move(*part));
+    }
+    parts.push_back(
+        constant_expression(boolean_type, use.at, boolean_datum(!name.ends_with("pop"))));
+    auto out = plain.bind_call_of(name.starts_with("var") ? "(variance)" : "(stddev)", use.at,
+                                  std::move(parts));
+    return out ? plain.coerce(std::move(*out), use.call.result, cast_context::written) : out;
 }
 
 result<void> group_binder::convert_arguments(aggregate_use& use) {

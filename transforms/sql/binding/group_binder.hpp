@@ -51,11 +51,13 @@ class group_binder : public binder {
     result<expression> grouped_column(const syntax_node& of);
     result<expression> add_value(const syntax_node& of, result<expression> place, bool is_guessed);
     result<expression> add_aggregate(const syntax_node& of);
+    result<expression> place_variance(const aggregate_use& use);
     result<void> convert_arguments(aggregate_use& use);
     result<void> bind_clause(const syntax_node& clause, const syntax_node& call,
                              aggregate_use& use);
 
     scope& scope_;
+    connect::data::arena& constants_;
     binder inner_;  // for expressions over the rows of a group
     std::vector<group_value> values_;
 };

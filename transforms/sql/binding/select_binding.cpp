@@ -212,8 +212,10 @@ result<from_table> bind_topic(from_scope& names, const select_origin& origin) {
 result<void> bind_from(from_scope& names, select_statement& select) {
     if (stack_room_bytes() == 0) return refuse(select.at, too_deep);
     if (!select.branches.empty() || !select.distinct_on.empty())
-        return refuse(select.at, fmt::format("{} is not supported without a topic",
-                                             select.branches.empty() ? "DISTINCT ON" : "UNION"));
+        return refuse(
+            select.at,
+            fmt::format("{} is not supported without a topic",
+                        select.branches.empty() ? "DISTINCT ON" : keyword_of(select.combination)));
     for (const auto& each : select.from) {
         if (auto bound = bind_origin(names, each); !bound) return bound;
     }

@@ -17,15 +17,16 @@ struct all_functions {
     std::array<std::array<const cast*, type_count>, type_count> casts = {};  // from, to
 
     all_functions() {
-        for (const auto table : {logic_functions,       text_variant_functions, number_functions,
-                                 real_functions,        numeric_functions,      text_functions,
-                                 bytes_functions,       pattern_functions,      time_functions,
-                                 time_parts_functions,  time_text_functions,    json_functions,
-                                 array_functions,       json_build_functions,   json_cast_functions,
-                                 log_line_functions,    csv_line_functions,     syslog_functions,
-                                 web_log_functions,     url_functions,          rows_functions,
-                                 network_functions,     number_text_functions,  like_functions,
-                                 text_format_functions, time_making_functions}) {
+        for (const auto table :
+             {logic_functions,       text_variant_functions, number_functions,
+              real_functions,        numeric_functions,      text_functions,
+              bytes_functions,       pattern_functions,      time_functions,
+              time_parts_functions,  time_text_functions,    json_functions,
+              array_functions,       json_build_functions,   json_cast_functions,
+              log_line_functions,    csv_line_functions,     syslog_functions,
+              web_log_functions,     url_functions,          rows_functions,
+              network_functions,     number_text_functions,  like_functions,
+              text_format_functions, time_making_functions,  statistics_functions}) {
             const auto rows = table();
             by_name.insert(by_name.end(), rows.begin(), rows.end());
         }

@@ -39,6 +39,7 @@ std::span<const function> syslog_functions();
 std::span<const function> web_log_functions();  // nginx, Apache
 std::span<const function> url_functions();
 std::span<const function> rows_functions();  // whole rows; functions that return rows
+std::span<const function> statistics_functions();
 
 // Copies the text into the call's memory.
 inline bool give_text(call_context& in, std::string_view text, datum& result) {

@@ -49,28 +49,56 @@ void tree_reader::add_sort_keys(const parse_tree& list, std::vector<node>& into)
 
 void tree_reader::read_over(const parse_tree& window, node& call) {
     const auto& name = call.names.back();
-    if (!is_ranking(name))
-        refused(call.at, fmt::format("the window function {} is not supported: OVER is allowed "
-                                     "only with row_number, rank and dense_rank",
-                                     name));
-    if (!call.arguments.empty())
+    if (is_ranking(name) && !call.arguments.empty())
         refused(call.at, fmt::format("{} takes no arguments and no FILTER", name));
+    if (call.is_distinct || call.is_within_group ||
+        (!call.arguments.empty() && call.arguments.back().kind == node_kind::sort_key))
+        refused(call.at, "DISTINCT and ORDER BY within a call are not supported with OVER");
     const bool is_name_only = window.find("name") != nullptr;
-    call.arguments = window_keys(window, string_of(window, is_name_only ? "name" : "refname"));
+    for (auto& each : window_keys(window, string_of(window, is_name_only ? "name" : "refname"))) {
+        // No ranking depends on the frame.
+        if (each.kind != node_kind::frame || !is_ranking(name))
+            call.arguments.push_back(std::move(each));
+    }
 }
 
-// The frame is skipped, because no ranking depends on it.
+// `options` has the bits of FRAMEOPTION in Postgres's parsenodes.h. That of an end follows that of
+// its start.
+syntax_node tree_reader::frame(const parse_tree& window, std::int64_t options) {
+    constexpr std::pair<int, const char*> units[] = {
+        {0x2, "RANGE"}, {0x4, "ROWS"}, {0x8, "GROUPS"}, {0x38000, "EXCLUDE"}};
+    constexpr std::pair<int, const char*> bounds[] = {
+        {0xA0, "UNBOUNDED"}, {0x200, "CURRENT"}, {0x800, "PRECEDING"}, {0x2000, "FOLLOWING"}};
+    node out{.kind = node_kind::frame, .at = place_of(window), .names = {"", ""}};
+    for (const auto& [bits, name] : units) {
+        if ((options & bits) != 0) out.text = name;
+    }
+    for (std::size_t side = 0; side < 2; ++side) {
+        for (const auto& [bits, name] : bounds) {
+            if ((options & (bits << side)) != 0) out.names[side] = name;
+        }
+        const auto& offset = member(window, side == 0 ? "startOffset" : "endOffset");
+        out.arguments.push_back(optional(offset).value_or(node()));
+    }
+    return out;
+}
+
 std::vector<syntax_node> tree_reader::window_keys(const parse_tree& of, const std::string& base) {
     std::vector<node> out;
     const int at = place_of(of);
     const auto& partition = member(of, "partitionClause");
     const auto& order = member(of, "orderClause");
+    const auto options = of["frameOptions"].integer().value_or(0);
+    const bool has_frame = (options & 1) != 0;
     const auto found = std::ranges::find(windows_, base, &named_window::name);
     if (found != windows_.end()) {
         size_ += found->size;
         copied_nodes_ += found->size;
         if (copied_nodes_ > copied_nodes_max) refused(at, "the named windows are too large");
         if (!wrong_ && reaches(found->height)) out = found->keys;
+        if (!out.empty() && out.back().kind == node_kind::frame && (has_frame || !order.is_null()))
+            refused(at,
+                    fmt::format("cannot copy window \"{}\" because it has a frame clause", base));
         const bool is_ordered = !out.empty() && out.back().kind == node_kind::sort_key;
         if (!partition.is_null() || (is_ordered && !order.is_null()))
             refused(at, fmt::format("cannot override {} BY clause of window \"{}\"",
@@ -81,6 +109,7 @@ std::vector<syntax_node> tree_reader::window_keys(const parse_tree& of, const st
     for (const auto& each : partition.items())
         add_call_clause(node_kind::partition_key, expression(each), out);
     add_sort_keys(order, out);
+    if (has_frame) out.push_back(frame(of, options));
     return out;
 }
 

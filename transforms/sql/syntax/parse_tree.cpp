@@ -41,9 +41,6 @@ std::string described(const std::string& tag) {
     static constexpr std::pair<std::string_view, std::string_view> words[] = {
         {"RangeTableSample", "TABLESAMPLE"},
         {"ParamRef", "a parameter ($1)"},
-        {"RowExpr", "ROW(...)"},
-        {"GroupingFunc", "GROUPING"},
-        {"GroupingSet", "GROUPING SETS"},
         {"XmlExpr", "XML"},
         {"InsertStmt", "INSERT"},
         {"UpdateStmt", "UPDATE"},

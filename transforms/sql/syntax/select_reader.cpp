@@ -106,17 +106,20 @@ void tree_reader::refuse_clauses(const parse_tree& of, int at) {
     }
     if (string_of(of, "limitOption") == "LIMIT_OPTION_WITH_TIES")
         refuse_keyword("ties", at, "WITH TIES is not supported");
-    const auto name = string_of(of, "op").substr(sizeof "SETOP");
-    if (name == "INTERSECT" || name == "EXCEPT")
-        refuse_keyword(
-            base::lower(name), at,
-            fmt::format("{} is not supported: use {}EXISTS", name, name == "EXCEPT" ? "NOT " : ""));
+    if (of["groupDistinct"].is_true())
+        refuse_keyword("group", at, "GROUP BY DISTINCT is not supported");
 }
 
 void tree_reader::read_clauses(const parse_tree& of, select_statement& into) {
     into.where = optional(member(of, "whereClause"));
-    for (const auto& each : member(of, "groupClause").items())
-        into.group_by.push_back(expression(each));
+    for (const auto& each : member(of, "groupClause").items()) {
+        auto key = expression(each);
+        if (key.kind == node_kind::row) {
+            std::ranges::move(key.arguments, std::back_inserter(into.group_by));
+        } else {
+            into.group_by.push_back(std::move(key));
+        }
+    }
     into.having = optional(member(of, "havingClause"));
     for (const auto& each : member(of, "sortClause").items())
         into.order_by.push_back(sort_key(member(each, "SortBy")));
@@ -131,6 +134,9 @@ void tree_reader::read_clauses(const parse_tree& of, select_statement& into) {
 // The position of a UNION is that of its keyword.
 void tree_reader::read_union(const parse_tree& of, select_statement& into) {
     into.is_distinct = !of["all"].is_true();
+    const auto name = string_of(of, "op").substr(sizeof "SETOP");
+    if (name == "INTERSECT") into.combination = set_operator::intersect;
+    if (name == "EXCEPT") into.combination = set_operator::except;
     for (const std::string_view side : {"larg", "rarg"})
         into.branches.push_back(nested_select(member(of, side), into.at));
     if (wrong_) return;
@@ -139,7 +145,7 @@ void tree_reader::read_union(const parse_tree& of, select_statement& into) {
         right = right->branches.front().get();
     for (const auto& each : tokens_from(into.branches.front()->at)) {
         if (each.at >= right->at) break;
-        if (each.is("union")) into.at = each.at;
+        if (each.is(base::lower(name))) into.at = each.at;
     }
 }
 

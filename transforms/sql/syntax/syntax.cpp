@@ -56,6 +56,11 @@ bool search_output(const select_statement& of, std::string_view name, searched_s
 
 }  // namespace
 
+syntax_node make_syntax(node_kind kind, int at, std::vector<syntax_node> arguments,
+                        std::string text) {
+    return {.kind = kind, .at = at, .text = std::move(text), .arguments = std::move(arguments)};
+}
+
 bool is_same_head(const syntax_node& left, const syntax_node& right) {
     return left.kind == right.kind && left.text == right.text && left.names == right.names &&
            left.into.names == right.into.names && left.into.modifiers == right.into.modifiers &&
@@ -74,6 +79,34 @@ bool is_same(const syntax_node& left, const syntax_node& right) {
 
 bool is_ranking(std::string_view function) {
     return function == "row_number" || function == "rank" || function == "dense_rank";
+}
+
+bool is_window_function(std::string_view function) {
+    constexpr std::string_view names[] = {"lag",       "lead",  "first_value",  "last_value",
+                                          "nth_value", "ntile", "percent_rank", "cume_dist"};
+    return is_ranking(function) || std::ranges::count(names, function) > 0;
+}
+
+bool is_clock_function(std::string_view name) {
+    constexpr std::string_view names[] = {"now",
+                                          "current_timestamp",
+                                          "current_date",
+                                          "localtime",
+                                          "localtimestamp",
+                                          "clock_timestamp",
+                                          "statement_timestamp",
+                                          "transaction_timestamp"};
+    return std::ranges::count(names, name) > 0;
+}
+
+bool is_comparison(std::string_view sign) {
+    constexpr std::string_view signs[] = {"=", "<>", "<", "<=", ">", ">="};
+    return std::ranges::count(signs, sign) > 0;
+}
+
+std::string_view keyword_of(set_operator of) {
+    constexpr std::string_view keywords[] = {"UNION", "INTERSECT", "EXCEPT"};
+    return keywords[static_cast<std::size_t>(of)];
 }
 
 std::string name_of(const syntax_node& of) {
@@ -138,7 +171,8 @@ std::optional<written_clause> clause_over_rows(const select_statement& of) {
     if (of.limit) return written_clause{"LIMIT", of.limit->at};
     if (of.offset) return written_clause{"OFFSET", of.offset->at};
     if (!of.distinct_on.empty()) return written_clause{"DISTINCT ON", of.distinct_on.front().at};
-    if (of.is_distinct) return written_clause{of.branches.empty() ? "DISTINCT" : "UNION", of.at};
+    if (of.is_distinct)
+        return written_clause{of.branches.empty() ? "DISTINCT" : keyword_of(of.combination), of.at};
     return std::nullopt;
 }
 

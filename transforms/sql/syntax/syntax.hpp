@@ -48,7 +48,13 @@ enum class node_kind : std::uint8_t {
     // Clauses of a call. They follow its arguments, in this order.
     call_filter,    // a condition
     partition_key,  // a value
-    sort_key        // a value; is_descending, nulls_first
+    sort_key,       // a value; is_descending, nulls_first
+    // text: ROWS, RANGE, GROUPS or EXCLUDE; names: UNBOUNDED, CURRENT, PRECEDING or FOLLOWING for
+    // the start and the end; their offsets, or null
+    frame,
+    // The stored tree_text() has these numbers, so further kinds come last.
+    row,          // the items
+    grouping_set  // text: EMPTY, ROLLUP, CUBE or SETS; the items
 };
 
 struct written_type {
@@ -79,12 +85,20 @@ struct syntax_node {
     bool nulls_first = false;  // as written, or the default of the direction
 };
 
+syntax_node make_syntax(node_kind kind, int at, std::vector<syntax_node> arguments,
+                        std::string text = {});
 // Whether they are written the same, wherever they stand.
 bool is_same(const syntax_node& left, const syntax_node& right);
 // The same without their arguments.
 bool is_same_head(const syntax_node& left, const syntax_node& right);
 // row_number, rank and dense_rank.
 bool is_ranking(std::string_view function);
+// The functions that need OVER, including the rankings.
+bool is_window_function(std::string_view function);
+// now() and its relatives.
+bool is_clock_function(std::string_view name);
+// =, <>, <, <=, > and >=.
+bool is_comparison(std::string_view sign);
 // As Postgres calls a column that has no other name.
 std::string name_of(const syntax_node& of);
 
@@ -126,6 +140,10 @@ struct select_origin {
     int at = -1;
 };
 
+enum class set_operator : std::uint8_t { unite, intersect, except };
+// UNION, INTERSECT or EXCEPT.
+std::string_view keyword_of(set_operator of);
+
 struct select_statement {
     std::string into;  // INSERT INTO topic; empty: a plain SELECT
     std::vector<select_output> outputs;
@@ -138,8 +156,9 @@ struct select_statement {
     std::optional<syntax_node> offset;
     bool is_distinct = false;  // DISTINCT without ON, or UNION without ALL
     std::vector<syntax_node> distinct_on = {};
-    // The two sides of a UNION. For a UNION, `outputs` and `from` are empty.
+    // The two sides of `combination`. If there are any, `outputs` and `from` are empty.
     std::vector<std::shared_ptr<const select_statement>> branches = {};
+    set_operator combination = set_operator::unite;
     int at = 0;
     int level = 0;         // 1 for a statement, and one more for each select that it is written in
     std::size_t size = 0;  // about the number of its nodes, without those of inner selects

@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "base/text/ascii.hpp"
+#include "transforms/sql/syntax/row_comparison.hpp"
 #include "transforms/sql/syntax/stack_room.hpp"
 
 namespace weir::transforms::sql {
@@ -24,6 +25,13 @@ syntax_node value_function(const parse_tree& of, int at) {
     auto name = string_of(of, "op").substr(std::string_view("SVFOP_").size());
     if (name.ends_with("_N")) name.resize(name.size() - 2);
     return {.kind = node_kind::call, .at = at, .names = {base::lower(name)}};
+}
+
+std::size_t node_count(const syntax_node& of) {
+    std::size_t out = 1;
+    for (const auto& each : of.arguments)
+        out += node_count(each);
+    return out;
 }
 
 node_kind logic_kind(const parse_tree& of) {
@@ -99,10 +107,26 @@ syntax_node tree_reader::expression(const parse_tree& tagged) {
     constexpr std::size_t node_bytes = 100;
     const bool fits = reaches(1);
     ++depth_;
-    auto out = fits ? plain_expression(tagged) : node();
+    auto out = fits ? without_rows(plain_expression(tagged)) : node();
     --depth_;
     size_ += 1 + out.text.size() / node_bytes;
     return out;
+}
+
+// An order repeats each item, and IN repeats its left row.
+syntax_node tree_reader::without_rows(node of) {
+    constexpr std::size_t row_nodes_max = 1'000'000;
+    const auto& items = (of.kind == node_kind::negated ? of.arguments.front() : of).arguments;
+    if (items.empty() || items.front().kind != node_kind::row) return of;
+    const auto size = node_count(items.front()) * items.size() + node_count(of);
+    row_nodes_ += size;
+    size_ += size;
+    if (row_nodes_ > row_nodes_max) return refused(of.at, "the row comparisons are too large");
+    const bool is_order = of.kind == node_kind::between ||
+                          (is_comparison(of.text) && of.text != "=" && of.text != "<>");
+    if (is_order && !reaches(2 * static_cast<int>(items.front().arguments.size()))) return {};
+    auto out = expand_rows(std::move(of));
+    return out ? std::move(*out) : refused(out.error().at, out.error().text);
 }
 
 std::optional<syntax_node> tree_reader::optional(const parse_tree& of) {
@@ -133,10 +157,16 @@ syntax_node tree_reader::plain_expression(const parse_tree& tagged) {
         return over_all(is_greatest ? node_kind::greatest : node_kind::least, member(of, "args"),
                         at);
     }
+    if (tag == "RowExpr") return over_all(node_kind::row, member(of, "args"), at);
     if (tag == "GroupingSet") {
-        const auto kind = string_of(of, "kind").substr(sizeof "GROUPING_SET");
-        if (kind == "ROLLUP" || kind == "CUBE")
-            return refused(at, kind + " is not supported, nor are other GROUPING SETS");
+        auto out = over_all(node_kind::grouping_set, member(of, "content"), at);
+        out.text = string_of(of, "kind").substr(sizeof "GROUPING_SET");
+        return out;
+    }
+    if (tag == "GroupingFunc") {
+        auto out = over_all(node_kind::call, member(of, "args"), at);
+        out.names = {"grouping"};
+        return out;
     }
     return refused(at, described(tag) + " is not supported");
 }

@@ -65,6 +65,7 @@ class tree_reader {
 
     node expression(const parse_tree& tagged);
     std::optional<node> optional(const parse_tree& of);
+    node without_rows(node of);
     node plain_expression(const parse_tree& tagged);
     node over_all(node_kind kind, const parse_tree& list, int at);
     node column(const parse_tree& of, int at);
@@ -83,8 +84,9 @@ class tree_reader {
     node call(const parse_tree& of, int at);
     void add_sort_keys(const parse_tree& list, std::vector<node>& into);
     void read_over(const parse_tree& window, node& call);
-    // Starts with the keys of the window named `base`, if that is not empty.
+    // With the frame. Starts with the keys of the window named `base`, if that is not empty.
     std::vector<node> window_keys(const parse_tree& of, const std::string& base);
+    node frame(const parse_tree& window, std::int64_t options);
     void add_windows(const parse_tree& list);
 
     select_statement insert(const parse_tree& of);
@@ -115,6 +117,7 @@ class tree_reader {
     std::vector<common_table> common_tables_;
     std::vector<named_window> windows_;  // of the current select
     std::size_t copied_nodes_ = 0;
+    std::size_t row_nodes_ = 0;
     std::optional<problem> wrong_;
 };
 

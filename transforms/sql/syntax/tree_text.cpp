@@ -21,7 +21,8 @@ class tree_writer {
         add_list(of.branches);
         for (const auto* each : {&of.where, &of.having, &of.limit, &of.offset})
             add(*each);
-        add_flags({of.is_distinct});
+        add_flags({of.combination == set_operator::except,
+                   of.combination == set_operator::intersect, of.is_distinct});
     }
 
   private:

@@ -37,6 +37,7 @@ class join_operator : public row_operator {
         if (side == 1 && !yields_pairs()) return false;
         for (const auto each : join_.stored[1 - side])
             in_.row[each] = sql::failed_datum("");
+        if (join_.kind == join_kind::mark) in_.row[node_.into] = sql::failed_datum("");
         if (!is_discarded_above(checks_nulls)) return false;
         if (!checks_nulls || !is_tracked(1 - side)) return true;
         in_.set_null(join_.stored[side]);
@@ -51,7 +52,8 @@ class join_operator : public row_operator {
     }
 
     bool yields_pairs() const {
-        return join_.kind != join_kind::semi && join_.kind != join_kind::anti;
+        return join_.kind != join_kind::semi && join_.kind != join_kind::anti &&
+               join_.kind != join_kind::mark;
     }
 
     // Whether the result also depends on whether a row of that side has any match.
@@ -84,7 +86,9 @@ class join_operator : public row_operator {
     }
 
     void emit_tracked(std::size_t side, std::int64_t weight, bool has_match) {
-        if (is_tracked(side) && has_match == (join_.kind == join_kind::semi))
+        if (!is_tracked(side)) return;
+        if (join_.kind == join_kind::mark) in_.row[node_.into] = sql::boolean_datum(has_match);
+        if (join_.kind == join_kind::mark || has_match == (join_.kind == join_kind::semi))
             emit_alone(side, weight);
     }
 

@@ -38,6 +38,8 @@ class row_operator {
     virtual void push(std::int64_t weight, std::size_t side) = 0;
     // Only computes the time of an event that a condition has rejected.
     virtual void probe() {}
+    // An event has passed all operators before its gates, or has failed.
+    virtual void end_event() {}
     // Yields the result for empty inputs.
     virtual void start() {}
     // Stores and passes on the changes that it has gathered in memory.

@@ -15,6 +15,7 @@ struct event_report {
     bool has_time = false;   // on its way from the current scan
     bool was_ahead = false;  // this event or an earlier one had a time above the limit
     std::int64_t late_time_us = data::no_time;
+    bool is_displaced = false;  // it was dropped as a duplicate, although it sorts before the first
 };
 
 struct run_context {
@@ -52,6 +53,8 @@ struct run_context {
     bool is_damaged = false;          // the store contradicts itself
     bool has_outgrown_plan = false;   // see expand_plan::needs_one_row
     std::int64_t query_time_us = 0;
+    std::int64_t now_us = 0;  // for comparisons with the clock
+    std::optional<sql::problem> clock_error;
 
     event_report event;
     std::int64_t watermark_us = data::no_time;

@@ -26,7 +26,8 @@ bool passes_conditions(const plan_node& of) {
     if (of.kind == plan_kind::join) return of.join.kind != join_kind::full;
     if (of.kind == plan_kind::session) return !of.window.is_sealed;
     return of.kind == plan_kind::compute || of.kind == plan_kind::expand ||
-           of.kind == plan_kind::window;
+           of.kind == plan_kind::window || of.kind == plan_kind::share ||
+           of.kind == plan_kind::clock;
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "transforms/views/plan/conditions.hpp"
+#include "transforms/views/plan/correlation.hpp"
 #include "transforms/views/plan/scan_columns.hpp"
 #include "transforms/views/plan/select_planning.hpp"
 #include "transforms/views/plan/statement_traits.hpp"
@@ -87,6 +88,19 @@ result<sql::from_table> plan_window(select_tree& tree, const sql::select_origin&
     return out;
 }
 
+bool is_topic_select(const sql::select_origin& of) {
+    return of.select && !is_expansion(of);
+}
+
+// Adds its names, but not its nodes.
+result<planned_select> plan_inner_select(select_tree& tree, const sql::select_origin& origin) {
+    auto out = plan_select(tree.all, *origin.select, sql::visible_from(tree.names, origin),
+                           select_use::joined);
+    if (!out) return out;
+    const auto added = add_table(tree, origin, sql::from_table{.columns = out->columns});
+    return added ? std::move(out) : std::unexpected(added.error());
+}
+
 // Makes the item the root of the tree, which has none.
 result<void> plan_first_item(select_tree& tree, sql::select_origin origin) {
     if (!origin.group.empty()) return plan_from(tree, origin.group);
@@ -101,10 +115,8 @@ result<void> plan_first_item(select_tree& tree, sql::select_origin origin) {
         tree.root = &tree.all.add_leaf(plan_kind::scan, origin.at);
         return add_table(tree, origin, bind_scan(tree.all, *tree.root, origin.name));
     }
-    auto inner = plan_select(tree.all, *origin.select, sql::visible_from(tree.names, origin));
-    if (!inner) return std::unexpected(inner.error());
-    tree.root = inner->root;
-    return add_table(tree, origin, sql::from_table{.columns = std::move(inner->columns)});
+    auto inner = plan_inner_select(tree, origin);
+    return inner ? start_with(tree, *inner, origin.at) : std::unexpected(inner.error());
 }
 
 // The tables of the two sides of a join, as indexes in the scope.
@@ -156,11 +168,66 @@ void mark_presence(plan& in, plan_node*& side, std::span<sql::from_table> tables
     }
 }
 
+result<void> plan_on(select_tree& tree, const sql::select_origin& origin, joined_tables tables) {
+    auto& join = *tree.root;
+    if (!origin.using_columns.empty()) return plan_using(tree, origin, tables);
+    if (!origin.on) return {};
+    if (join.join.kind == join_kind::inner)
+        return plan_condition(tree, *origin.on, tree.plain, on_clause);
+    note_equality(tree.all, *origin.on);
+    auto condition = tree.plain.bind_as(*origin.on, sql::boolean_type, on_clause);
+    if (!condition) return std::unexpected(condition.error());
+    if (tree.root != &join)
+        return refuse(origin.on->at, "a subquery is not supported in the ON of an outer join");
+    return tree.add_join_condition(join, std::move(*condition));
+}
+
+// The subquery has one row for each outer row, so an outer join only makes its columns null.
+result<void> plan_lateral_total(select_tree& tree, const sql::select_origin& origin,
+                                planned_select& inner) {
+    if (!origin.using_columns.empty())
+        return refuse(origin.at, "USING is not supported with this subquery; write ON");
+    auto exists = join_total(tree, inner, origin.at);
+    auto written = sql::make_syntax(sql::node_kind::logic_and, origin.at, {});
+    if (exists) written.arguments = {tree.refer_to(std::move(*exists))};
+    if (origin.on) written.arguments.push_back(*origin.on);
+    if (exists) exists = tree.plain.bind(written);
+    if (!exists) return std::unexpected(exists.error());
+    if (!origin.is_outer || (exists->is_constant() && exists->constant.is_true()))
+        return tree.add_condition(std::move(*exists));
+    const auto place = tree.slot_of(std::move(*exists));
+    if (!place) return std::unexpected(place.error());
+    auto& table = tree.names.tables().back();
+    table.number = sql::table_column{.value = tree.all.read(*place)};
+    table.number->value = only_where(tree.all.read(*place), table.number->value);
+    for (auto& each : table.columns)
+        each.value = only_where(tree.all.read(*place), std::move(each.value));
+    return {};
+}
+
+result<void> plan_lateral(select_tree& tree, const sql::select_origin& origin,
+                          planned_select& inner, joined_tables tables) {
+    if (origin.is_preserved) return refuse_correlation(origin.at, "after RIGHT JOIN or FULL JOIN");
+    if (inner.is_correlated_total()) return plan_lateral_total(tree, origin, inner);
+    if (origin.is_outer)
+        mark_presence(tree.all, inner.root, std::span(tree.names.tables()).subspan(tables.right));
+    const auto kind = origin.is_outer ? join_kind::left : join_kind::inner;
+    const auto join = join_subquery(tree, inner, kind, {}, origin.at);
+    return join ? plan_on(tree, origin, tables) : std::unexpected(join.error());
+}
+
 result<void> plan_join(select_tree& tree, const sql::select_origin& origin, std::size_t first) {
     const joined_tables tables{.left = first, .right = tree.names.tables().size()};
     auto* left = std::exchange(tree.root, nullptr);
     tree.forget_values();
-    if (auto planned = plan_first_item(tree, origin); !planned) return planned;
+    if (is_topic_select(origin)) {
+        auto inner = plan_inner_select(tree, origin);
+        if (!inner) return std::unexpected(inner.error());
+        tree.root = inner->is_correlated() ? left : inner->root;
+        if (inner->is_correlated()) return plan_lateral(tree, origin, *inner, tables);
+    } else if (auto planned = plan_first_item(tree, origin); !planned) {
+        return planned;
+    }
     tree.forget_values();
     const std::span known(tree.names.tables());
     if (origin.is_outer) mark_presence(tree.all, tree.root, known.subspan(tables.right));
@@ -170,19 +237,10 @@ result<void> plan_join(select_tree& tree, const sql::select_origin& origin, std:
                       : origin.is_outer || origin.is_preserved ? join_kind::left
                                                                : join_kind::inner;
     auto& join = tree.add_join(*std::exchange(tree.root, left), kind, origin.at);
+    join.join.is_lateral = origin.select && origin.outer_level == tree.names.level;
     join.join.is_swapped = origin.is_preserved && !origin.is_outer;
     if (join.join.is_swapped) std::swap(join.inputs[0], join.inputs[1]);
-    if (!origin.using_columns.empty()) return plan_using(tree, origin, tables);
-    if (!origin.on) return {};
-    if (kind == join_kind::inner) return plan_condition(tree, *origin.on, tree.plain, on_clause);
-    note_equality(tree.all, *origin.on);
-    auto condition = tree.plain.bind_as(*origin.on, sql::boolean_type, on_clause);
-    if (!condition) return std::unexpected(condition.error());
-    if (tree.root != &join)
-        return refuse(origin.on->at, "a subquery is not supported in the ON of an outer join");
-    if (auto valid = tree.check_value(*condition, join); !valid) return valid;
-    add_join_condition(tree.all, join, std::move(*condition));
-    return {};
+    return plan_on(tree, origin, tables);
 }
 
 }  // namespace

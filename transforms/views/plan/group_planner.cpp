@@ -1,8 +1,10 @@
 #include "transforms/views/plan/group_planner.hpp"
 
 #include <algorithm>
+#include <map>
 
 #include "transforms/sql/functions/function_table.hpp"
+#include "transforms/views/plan/grouping_sets.hpp"
 #include "transforms/views/plan/scan_columns.hpp"
 
 namespace weir::transforms::views {
@@ -22,11 +24,11 @@ bool names_known_column(const sql::syntax_node& of, sql::from_scope& names) {
 // FILTER protects the arguments from the rows that it rejects.
 expression only_if(expression condition, expression value) {
     if (value.kind == sql::expression_kind::column || value.is_constant()) return value;
-    const auto is = value.type;
-    const int at = value.at;
-    auto choices = sql::list_of(std::move(condition), std::move(value));
-    choices.push_back(sql::constant_expression(is, at, sql::null_datum()));
-    return sql::expression_over(sql::expression_kind::case_when, is, at, std::move(choices));
+    return only_where(std::move(condition), std::move(value));
+}
+
+bool is_grouping_set(const sql::syntax_node& of) {
+    return of.kind == sql::node_kind::grouping_set;
 }
 
 void choose_method(aggregate_plan& of) {
@@ -52,29 +54,135 @@ result<const sql::syntax_node*> written_key(const sql::syntax_node& item,
     return names_known_column(item, names) ? &item : sql::referred(item, select, "GROUP BY");
 }
 
+result<aggregate_plan> plan_aggregate(select_tree& tree, sql::aggregate_use use) {
+    aggregate_plan out{.call = std::move(use.call), .at = use.at};
+    result<void> placed;
+    const auto place = [&](expression value) {
+        if (out.filter != no_slot) value = only_if(tree.all.read(out.filter), std::move(value));
+        const auto made = tree.slot_of(std::move(value));
+        if (!made) placed = std::unexpected(made.error());
+        return made.value_or(no_slot);
+    };
+    if (use.filter) out.filter = place(std::move(*use.filter));
+    for (auto& each : use.arguments)
+        out.arguments.push_back(place(std::move(each)));
+    for (auto& each : use.order)
+        out.order.push_back({place(std::move(each.by)), {each.is_descending, each.nulls_first}});
+    if (!placed) return std::unexpected(placed.error());
+    choose_method(out);
+    return out;
+}
+
+slot add_aggregate(plan& in, plan_node& node, std::string_view name, slots arguments) {
+    const auto is = arguments.empty() ? sql::boolean_type : in.places[arguments.front()].type.is;
+    auto& made =
+        node.aggregates.emplace_back(aggregate_plan{.call = *sql::resolve_aggregate(name, is),
+                                                    .arguments = std::move(arguments),
+                                                    .at = node.at});
+    choose_method(made);
+    return made.into = in.add_slot(made.call.result, "", node);
+}
+
 group_planner::group_planner(select_tree& tree, const sql::select_statement& select)
     : group_binder(tree.names, tree.all.state.constants),
       tree_(tree),
       select_(select),
       node_(tree.all.add_above(tree.root, plan_kind::aggregate,
-                               select.group_by.empty() ? select.at : select.group_by.front().at)) {
+                               select.group_by.empty() ? select.at : select.group_by.front().at)),
+      rows_(&node_.inputs.front()) {
     node_.clause = "GROUP BY";
-    tree.move_values(&node_.inputs.front());
+    if (std::ranges::any_of(select.group_by, is_grouping_set)) {
+        sets_ = &tree.all.add_above(*rows_, plan_kind::grouping, node_.at);
+        sets_->details = grouping_plan();
+        sets_->into = tree.all.add_slot(sql::boolean_type, "", *sets_);
+        rows_ = &sets_->inputs.front();
+    }
+    tree.move_values(rows_);
+    tree.is_grouped = [this](slot each) {
+        return contains(node_.group, each) || allows_ungrouped(tree_.all.read(each));
+    };
+}
+
+result<slot> group_planner::add_written_key(const sql::syntax_node& item) {
+    const auto written = written_key(item, select_, tree_.names);
+    if (!written) return std::unexpected(written.error());
+    if (auto added = add_key(**written); !added) return std::unexpected(added.error());
+    return last_key_;
 }
 
 result<void> group_planner::add_keys() {
-    tree_.target = &node_.inputs.front();
+    tree_.target = rows_;
     for (const auto& each : select_.group_by) {
-        const auto written = written_key(each, select_, tree_.names);
-        if (!written) return std::unexpected(written.error());
-        if (auto added = add_key(**written); !added) return added;
+        if (is_grouping_set(each)) continue;
+        if (auto added = add_written_key(each); !added) return std::unexpected(added.error());
     }
+    auto done = sets_ == nullptr ? result<void>() : add_sets();
     tree_.target = &tree_.root;
+    return done;
+}
+
+result<void> group_planner::add_sets() {
+    const auto sets = expand_sets(select_.group_by);
+    if (!sets) return std::unexpected(sets.error());
+    auto& grouping = std::get<grouping_plan>(sets_->details);
+    grouping.is_empty.resize(sets->size());
+    is_in_set_ = true;
+    std::map<const sql::syntax_node*, slot> known;
+    std::vector<std::int64_t> numbers;
+    for (const auto& set : *sets) {
+        const auto index = numbers.size();
+        for (const auto* each : set) {
+            const auto key = known.contains(each) ? known[each] : add_written_key(*each);
+            if (!key) return std::unexpected(key.error());
+            known[each] = *key;
+            const auto copy =
+                std::ranges::find(grouping.keys, *key, &grouping_plan::copied_key::into);
+            if (copy != grouping.keys.end()) copy->is_grouped[index] = true;
+        }
+        grouping.is_empty[index] = set.empty();
+        numbers.push_back(std::ssize(numbers));
+    }
+    add_set_number(std::move(numbers));
     return {};
+}
+
+slot group_planner::add_set_number(std::vector<std::int64_t> values) {
+    const auto out = tree_.all.add_slot({sql::type_id::int4}, "grouping", *sets_);
+    std::get<grouping_plan>(sets_->details).numbers.push_back({out, std::move(values)});
+    node_.group.push_back(out);
+    return out;
+}
+
+// A bit for each argument, which is set where the row's set lacks it.
+result<expression> group_planner::bind_grouping(const sql::syntax_node& call) {
+    constexpr std::size_t arguments_max = 31;
+    if (call.arguments.size() > arguments_max)
+        return refuse(call.at, "GROUPING must have fewer than 32 arguments");
+    const grouping_plan none;
+    const auto& grouping = sets_ == nullptr ? none : std::get<grouping_plan>(sets_->details);
+    std::vector<std::int64_t> values(grouping.is_empty.size());
+    for (const auto& each : call.arguments) {
+        const auto key = bind(each);
+        if (!key || key->kind != sql::expression_kind::column || !contains(node_.group, key->index))
+            return refuse(each.at, "arguments to GROUPING must be expressions of GROUP BY");
+        const auto copy =
+            std::ranges::find(grouping.keys, key->index, &grouping_plan::copied_key::into);
+        for (std::size_t index = 0; index < values.size(); ++index) {
+            const bool is_lacking = copy != grouping.keys.end() && !copy->is_grouped[index];
+            values[index] = values[index] * 2 + (is_lacking ? 1 : 0);
+        }
+    }
+    if (sets_ == nullptr)
+        return sql::constant_expression({sql::type_id::int4}, call.at, sql::integer_datum(0));
+    const auto same =
+        std::ranges::find(grouping.numbers, values, &grouping_plan::set_number::values);
+    return tree_.all.read(same != grouping.numbers.end() ? same->into : add_set_number(values),
+                          call.at);
 }
 
 // The arguments of an aggregate, with their subqueries, are computed below the node.
 std::optional<result<expression>> group_planner::replaced(const sql::syntax_node& of) {
+    if (of.kind == sql::node_kind::call && of.names.back() == "grouping") return bind_grouping(of);
     // Otherwise the error would blame the argument of an aggregate that does not exist.
     if (of.kind == sql::node_kind::call && !of.is_over && !sql::is_aggregate(of.names.back()) &&
         sql::functions_named(of.names.back()).empty()) {
@@ -83,7 +191,7 @@ std::optional<result<expression>> group_planner::replaced(const sql::syntax_node
         tree_.names.subqueries = subqueries;
         if (!bound && bound.error().at == of.at) return bound;
     }
-    auto* const target = std::exchange(tree_.target, &node_.inputs.front());
+    auto* const target = std::exchange(tree_.target, rows_);
     auto out = group_binder::replaced(of);
     tree_.target = target;
     return out;
@@ -98,29 +206,30 @@ result<expression> group_planner::bind_group_subquery(const sql::syntax_node& of
 result<expression> group_planner::place_key(const expression& key) {
     const auto place = tree_.slot_of(key);
     if (!place) return std::unexpected(place.error());
-    add_slots(node_.group, {*place});
-    return tree_.read_like(*place, key);
+    last_key_ = *place;
+    if (is_in_set_ && !contains(node_.group, *place)) {
+        auto& grouping = std::get<grouping_plan>(sets_->details);
+        auto& keys = grouping.keys;
+        auto copy = std::ranges::find(keys, *place, &grouping_plan::copied_key::from);
+        if (copy == keys.end()) {
+            const auto source = tree_.all.places[*place];
+            copy = keys.insert(copy, {tree_.all.add_slot(source.type.is, source.name, *sets_),
+                                      *place, std::vector<bool>(grouping.is_empty.size())});
+        }
+        last_key_ = copy->into;
+    }
+    add_slots(node_.group, {last_key_});
+    return tree_.read_like(last_key_, key);
 }
 
 result<expression> group_planner::place_aggregate(sql::aggregate_use use) {
-    aggregate_plan made{.call = std::move(use.call), .at = use.at};
-    result<void> placed;
-    const auto place = [&](expression value) {
-        if (made.filter != no_slot) value = only_if(tree_.all.read(made.filter), std::move(value));
-        const auto out = tree_.slot_of(std::move(value));
-        if (!out) placed = std::unexpected(out.error());
-        return out.value_or(no_slot);
-    };
-    if (use.filter) made.filter = place(std::move(*use.filter));
-    for (auto& each : use.arguments)
-        made.arguments.push_back(place(std::move(each)));
-    for (auto& each : use.order)
-        made.order.push_back({place(std::move(each.by)), {each.is_descending, each.nulls_first}});
-    if (!placed) return std::unexpected(placed.error());
-    choose_method(made);
-    made.into = tree_.all.add_slot(made.call.result, "", node_);
-    node_.aggregates.push_back(std::move(made));
-    return tree_.all.read(node_.aggregates.back().into, use.at);
+    auto made = plan_aggregate(tree_, std::move(use));
+    if (!made) return std::unexpected(made.error());
+    // Any filter rejects the placeholder of an empty set, whose values are null.
+    if (sets_ != nullptr && made->filter == no_slot) made->filter = sets_->into;
+    made->into = tree_.all.add_slot(made->call.result, "", node_);
+    node_.aggregates.push_back(*made);
+    return tree_.all.read(made->into, made->at);
 }
 
 // The key of a table without records is not known yet. Only "id" is given the benefit of the

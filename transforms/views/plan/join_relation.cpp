@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "transforms/sql/functions/resolution.hpp"
 #include "transforms/views/plan/relations.hpp"
 #include "transforms/views/plan/time_bounds.hpp"
 
@@ -12,11 +11,6 @@ namespace weir::transforms::views {
 namespace {
 
 constexpr std::size_t keys_max = 32;
-
-bool is_integer_type(sql::type of) {
-    using enum sql::type_id;
-    return !of.is_array && (of.id == int2 || of.id == int4 || of.id == int8);
-}
 
 void add_stream_inputs(const plan_node& node, slots& to) {
     if (node.kind == plan_kind::scan && node.yields.is_stream)
@@ -46,12 +40,9 @@ class join_derivation {
         for (auto& each : std::exchange(node_.conditions, {})) {
             if (!take_equality(each)) node_.conditions.push_back(std::move(each));
         }
-        const bool needs_equality = !left().is_one_row && !right().is_one_row &&
-                                    !all_.options.is_query && !all_.may_hide_equality;
-        if (join_.keys[0].empty() && needs_equality)
+        if (join_.keys[0].empty() && needs_equality())
             return refuse(node_.at, fmt::format("{} without an equality between its two sides is "
-                                                "not supported; add one, such as a.id = b.a_id. "
-                                                "Tables are joined in the order of FROM",
+                                                "not supported; add one, such as a.id = b.a_id",
                                                 node_.clause));
         derive_kind();
         derive_keys();
@@ -63,11 +54,36 @@ class join_derivation {
     const relation& left() const { return node_.inputs[0]->yields; }
     const relation& right() const { return node_.inputs[1]->yields; }
     bool only_filters() const {
-        return join_.kind == join_kind::semi || join_.kind == join_kind::anti;
+        return join_.kind == join_kind::semi || join_.kind == join_kind::anti ||
+               join_.kind == join_kind::mark;
+    }
+    bool has_parameters() const { return left().has_parameters || right().has_parameters; }
+
+    // A cross join of tables is most often a mistake. A subquery may have no other form.
+    bool needs_equality() const {
+        return !left().is_one_row && !right().is_one_row && !all_.options.is_query &&
+               !all_.may_hide_equality && !only_filters() && !join_.is_correlated &&
+               !join_.is_lateral && !has_parameters();
+    }
+
+    // A domain changes, so an event cannot be looked up once.
+    result<void> keep_events() {
+        if (left().window || right().window)
+            return refuse(node_.at,
+                          "with a window over a stream, a subquery may read the outer query only "
+                          "in equalities of its WHERE");
+        if (std::ranges::any_of(node_.inputs, [](const plan_node* each) {
+                return each->yields.is_stream && each->yields.is_certain;
+            }))
+            all_.state.row.warn(node_.at,
+                                "this subquery reads the outer query beyond equalities, so every "
+                                "event is kept, and the result is a table");
+        return {};
     }
 
     result<void> choose_method() {
         if (all_.options.is_query) return {};
+        if (has_parameters()) return keep_events();
         const auto is_table = [](const relation& of) { return !of.is_stream && !of.window; };
         if (is_table(left()) && right().is_stream && join_.kind == join_kind::inner)
             std::swap(node_.inputs[0], node_.inputs[1]);
@@ -115,22 +131,6 @@ class join_derivation {
         return {};
     }
 
-    // Both sides need the same ordered form.
-    bool convert_alike(std::vector<expression>& values) const {
-        const sql::type types[] = {values[0].type, values[1].type};
-        if (types[0] == types[1] || std::ranges::all_of(types, is_integer_type)) return true;
-        const auto common = sql::common_type(types);
-        sql::no_names none;
-        for (auto& each : values) {
-            auto converted =
-                sql::binder(none, all_.state.constants)
-                    .coerce(each, common.value_or(types[0]), sql::cast_context::implicit);
-            if (!converted) return false;
-            each = std::move(*converted);
-        }
-        return true;
-    }
-
     bool take_equality(const expression& condition) {
         if (comparison_of(condition) != "=") return false;
         auto values = condition.arguments;
@@ -139,7 +139,7 @@ class join_derivation {
             if (slots_read(values[side]).empty()) return false;
             if (!all_.provides(*node_.inputs[side], values[side])) return false;
         }
-        if (!convert_alike(values)) return false;
+        if (!convert_alike(all_, values)) return false;
         for (std::size_t side = 0; side < 2; ++side) {
             auto& value = values[side];
             const auto& plain = without_casts(value);
@@ -159,6 +159,8 @@ class join_derivation {
 
     void derive_kind() {
         auto& out = node_.yields = left();
+        // The domain of an enclosing subquery is on the left.
+        out.has_parameters = join_.has_domain ? left().has_parameters : has_parameters();
         const bool needs_match = join_.kind == join_kind::inner || join_.kind == join_kind::semi;
         out.is_empty = join_.kind == join_kind::full
                            ? left().is_empty && right().is_empty
@@ -210,8 +212,10 @@ class join_derivation {
         out.key_may_repeat = left().key_may_repeat || right().key_may_repeat || may_merge_keys_ ||
                              join_.kind == join_kind::full;
         if (!drops_right) out.keys.clear();
-        for (const auto& second : right().keys) {
+        for (auto second : right().keys) {
             if (drops_left) add_key(second);
+            if (join_.is_correlated)
+                std::erase_if(second, [&](slot each) { return contains(equated_[1], each); });
             for (const auto& first : drops_left || drops_right ? std::vector<slots>() : left().keys)
                 add_key(join_.is_swapped ? second : first, join_.is_swapped ? first : second);
         }
@@ -265,7 +269,7 @@ class join_derivation {
 
 result<void> derive_join(plan& in, plan_node*& place) {
     auto& node = *place;
-    const auto bounds = find_time_bounds(in, node);
+    const auto bounds = node.join.has_domain ? std::nullopt : find_time_bounds(in, node);
     for (std::size_t side = 0; side < 2; ++side) {
         if (bounds) assume_streams(in, *node.inputs[side], bounds->times[side]);
         if (auto derived = derive_relation(in, node.inputs[side]); !derived) return derived;

@@ -15,24 +15,8 @@ struct row_fate {
     bool stores_lookup = false;
 };
 
-void add_order(slots& to, std::span<const ordered_slot> order) {
-    for (const auto& each : order)
-        add_slots(to, {each.by});
-}
-
 void add_window_end(slots& to, const relation& of) {
     if (of.window) add_slots(to, {of.window->end});
-}
-
-void add_loop_reads(slots& to, const sql::row_steps& loops) {
-    for (const auto& step : loops.steps) {
-        for (const auto& each : step.sets)
-            add_slots(to, each.cells.columns);
-        for (const auto* conditions : {&step.on, &step.where}) {
-            for (const auto& each : *conditions)
-                add_slots(to, each.columns);
-        }
-    }
 }
 
 void add_result_reads(slots& to, const plan& in, const plan_node& node) {
@@ -53,7 +37,7 @@ bool can_fail(const plan_node& node) {
     return !node.conditions.empty() || std::ranges::any_of(node.assignments, is_computed) ||
            node.kind == plan_kind::expand || node.kind == plan_kind::window ||
            node.kind == plan_kind::encode || node.kind == plan_kind::scan ||
-           node.kind == plan_kind::session;
+           node.kind == plan_kind::session || node.kind == plan_kind::over;
 }
 
 // All slots that the node reads or passes on. Drops the values that nothing needs.
@@ -64,20 +48,12 @@ slots used_by(const plan& in, plan_node& node) {
     }
     std::erase_if(node.assignments, [&](const auto& each) { return !contains(out, each.into); });
     std::erase_if(node.aggregates, [&](const auto& each) { return !contains(out, each.into); });
-    for (const auto& each : node.aggregates) {
-        add_slots(out, each.arguments);
-        add_slots(out, {each.filter});
-        add_order(out, each.order);
+    add_slots(out, slots_read(node));
+    if (node.kind == plan_kind::rank || node.kind == plan_kind::over) {
+        for (const auto& each : node.input().ties)
+            add_slots(out, {each.by});
     }
-    add_slots(out, sql::columns_read(node.conditions));
-    add_slots(out, node.group);
-    add_slots(out, {node.window.time});
-    if (node.kind == plan_kind::rank) {
-        add_order(out, node.rank.order);
-        add_order(out, node.input().ties);
-        add_slots(out, {node.rank.last_tie});
-    }
-    if (node.expand.loops) add_loop_reads(out, *node.expand.loops);
+    if (node.kind == plan_kind::row_key) add_window_end(out, node.input());
     if (node.output != nullptr) add_result_reads(out, in, node);
     if (can_fail(node)) {
         add_slots(out, error_key(node.failing_rows()));
@@ -116,6 +92,7 @@ row_fate fate_below(const plan_node& node, std::size_t side, row_fate fate) {
     const bool expires = node.inputs[side]->yields.window || node.kind == plan_kind::session ||
                          (is_join && node.join.method == join_method::interval);
     return {
+        .is_timed = fate.is_timed && node.kind == plan_kind::first_event,
         .is_looked_up = fate.is_looked_up || (is_join && node.join.method == join_method::lookup),
         .is_stored = true,
         .is_kept = fate.is_kept || !expires,
@@ -127,6 +104,7 @@ result<void> pass_needs_down(plan& in, plan_node& node, row_fate fate) {
     node.is_looked_up = fate.is_looked_up;
     auto used = used_by(in, node);
     std::ranges::sort(used);
+    if (node.kind == plan_kind::parameters) return {};
     for (const auto each : used) {
         if (!contains(node.needed, each) && !in.provides(node, each))
             return refuse(node.at, "this correlated subquery is not supported; write a join");

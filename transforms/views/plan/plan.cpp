@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "transforms/sql/functions/resolution.hpp"
+
 namespace weir::transforms::views {
 namespace {
 
@@ -19,6 +21,35 @@ bool has_node(const plan_node& tree, const plan_node* wanted) {
     return &tree == wanted || std::ranges::any_of(tree.inputs, is_within);
 }
 
+void add_order(slots& to, std::span<const ordered_slot> order) {
+    for (const auto& each : order)
+        add_slots(to, {each.by});
+}
+
+void add_loop_reads(slots& to, const sql::row_steps& loops) {
+    for (const auto& step : loops.steps) {
+        for (const auto& each : step.sets)
+            add_slots(to, each.cells.columns);
+        for (const auto* conditions : {&step.on, &step.where}) {
+            for (const auto& each : *conditions)
+                add_slots(to, each.columns);
+        }
+    }
+}
+
+void add_detail_reads(slots& to, const plan_node& of) {
+    if (const auto* frame = std::get_if<frame_plan>(&of.details))
+        add_slots(to, {frame->start.value, frame->end.value});
+    if (const auto* share = std::get_if<share_plan>(&of.details)) {
+        for (const auto* each : share->readers)
+            add_slots(to, slots_read(*each));
+    }
+    if (const auto* grouping = std::get_if<grouping_plan>(&of.details)) {
+        for (const auto& each : grouping->keys)
+            add_slots(to, {each.from});
+    }
+}
+
 }  // namespace
 
 plan_node::plan_node(plan_kind kind, int at) : kind(kind), at(at) {}
@@ -26,7 +57,9 @@ plan_node::~plan_node() = default;
 
 bool plan_node::stores(std::size_t side) const {
     if (kind == plan_kind::join) return side == 1 || join.method != join_method::lookup;
-    return kind == plan_kind::aggregate || kind == plan_kind::rank || kind == plan_kind::session;
+    if (kind == plan_kind::row_key) return std::get<row_key_plan>(details).counts_copies;
+    return kind == plan_kind::aggregate || kind == plan_kind::rank || kind == plan_kind::session ||
+           kind == plan_kind::over || kind == plan_kind::clock || kind == plan_kind::first_event;
 }
 
 const relation& plan_node::failing_rows() const {
@@ -116,6 +149,59 @@ void add_slots(slots& to, const slots& more) {
 
 slots slots_read(const expression& of) {
     return sql::columns_read({&of, 1});
+}
+
+slots slots_read(const plan_node& of) {
+    auto out = sql::columns_read(of.conditions);
+    for (const auto& each : of.assignments)
+        add_slots(out, slots_read(each.value));
+    for (const auto& each : of.aggregates) {
+        add_slots(out, each.arguments);
+        add_slots(out, {each.filter});
+        add_order(out, each.order);
+    }
+    add_slots(out, of.group);
+    add_slots(out, {of.window.time, of.rank.last_tie});
+    // The order of a sorted subquery matters only where it breaks ties.
+    if (of.kind != plan_kind::compute) add_order(out, of.rank.order);
+    if (of.expand.loops) add_loop_reads(out, *of.expand.loops);
+    add_detail_reads(out, of);
+    return out;
+}
+
+bool has_empty_set(const plan_node& of) {
+    const auto* grouping = std::get_if<grouping_plan>(&of.details);
+    return grouping != nullptr && std::ranges::count(grouping->is_empty, true) > 0;
+}
+
+bool is_integer_type(sql::type of) {
+    using enum sql::type_id;
+    return !of.is_array && (of.id == int2 || of.id == int4 || of.id == int8);
+}
+
+bool convert_alike(plan& in, std::vector<expression>& values) {
+    const sql::type types[] = {values[0].type, values[1].type};
+    if (types[0] == types[1] || std::ranges::all_of(types, is_integer_type)) return true;
+    const auto common = sql::common_type(types);
+    sql::no_names none;
+    for (auto& each : values) {
+        auto converted = sql::binder(none, in.state.constants)
+                             .coerce(each, common.value_or(types[0]), sql::cast_context::implicit);
+        if (!converted) return false;
+        each = std::move(*converted);
+    }
+    return true;
+}
+
+expression only_where(expression condition, expression value) {
+    const auto is = value.type;
+    const int at = value.at;
+    const bool is_guessed = value.is_type_guessed;
+    auto choices = sql::list_of(std::move(condition), std::move(value));
+    choices.push_back(sql::constant_expression(is, at, sql::null_datum()));
+    auto out = sql::expression_over(sql::expression_kind::case_when, is, at, std::move(choices));
+    out.is_type_guessed = is_guessed;
+    return out;
 }
 
 const expression& without_casts(const expression& of) {

@@ -6,6 +6,7 @@
 
 #include <array>
 #include <deque>
+#include <variant>
 
 #include "connect/data/stateful_transform.hpp"
 #include "transforms/sql/binding/group_binder.hpp"
@@ -63,6 +64,8 @@ struct input_use {
 struct ordered_slot {
     slot by;
     sort_order order = {};
+
+    bool operator==(const ordered_slot&) const = default;
 };
 
 struct window_slots {
@@ -82,6 +85,7 @@ struct relation {
     bool is_certain = true;    // the kind does not depend on an input without records
     bool is_one_row = false;   // at most
     bool key_may_repeat = false;
+    bool has_parameters = false;  // it is computed for the domain of a subquery
     std::optional<window_slots> window = {};
     std::vector<slots> keys = {};         // each identifies a row; the first is preferred
     std::vector<ordered_slot> ties = {};  // decides the order where SQL leaves it open
@@ -127,13 +131,17 @@ struct window_plan {
     std::vector<former_gap> former_gaps = {};  // of a session, the oldest first
 };
 
-enum class join_kind : std::uint8_t { inner, left, full, semi, anti };
+// A mark join yields each left row once, with whether it has a match.
+enum class join_kind : std::uint8_t { inner, left, full, semi, anti, mark };
 enum class join_method : std::uint8_t { stored, lookup, interval };
 
 struct join_plan {
     join_kind kind = join_kind::inner;
     join_method method = join_method::stored;
-    bool is_swapped = false;  // written as RIGHT JOIN
+    bool is_swapped = false;     // written as RIGHT JOIN
+    bool is_correlated = false;  // the right side is a subquery that reads the left one
+    bool is_lateral = false;     // as it is written
+    bool has_domain = false;     // the left side has a share that feeds the right one
     std::array<slots, 2> keys = {};
     std::array<slots, 2> stored = {};
     // Of an interval join: low_us <= right time - left time <= high_us.
@@ -148,8 +156,11 @@ struct join_plan {
 enum class aggregate_method : std::uint8_t {
     count,
     sum,
-    first,   // the first value in `order`
-    collect  // all values pass through an accumulator
+    first,    // the first value in `order`
+    collect,  // all values pass through an accumulator
+    // Only over a frame.
+    pick,  // the value at `position`
+    ranking
 };
 
 struct aggregate_plan {
@@ -160,6 +171,7 @@ struct aggregate_plan {
     std::vector<ordered_slot> order = {};
     slot into = no_slot;
     int at = -1;
+    std::int64_t position = 0;  // from 1; 0: the last
 };
 
 enum class rank_function : std::uint8_t { row_number, rank, dense_rank };
@@ -171,6 +183,59 @@ struct rank_plan {
     std::int64_t offset = 0;        // only in a query
     slot into = no_slot;
     slot last_tie = no_slot;  // orders the rows that a function in the select list has made of one
+    bool precedes_final_window = false;  // also of a DISTINCT
+};
+
+enum class frame_unit : std::uint8_t { unbounded, rows, values };
+
+struct frame_bound {
+    frame_unit unit = frame_unit::unbounded;
+    std::int64_t offset = 0;  // in rows from the current one
+    slot value = no_slot;     // of the sort key; without it, that of the current row
+
+    bool operator==(const frame_bound&) const = default;
+};
+
+struct frame_plan {
+    frame_bound start = {};
+    frame_bound end = {};
+    bool is_reversed = false;  // the order was reversed, so the ties must be too
+
+    bool operator==(const frame_plan&) const = default;
+    bool is_whole() const { return start == end && end.unit == frame_unit::unbounded; }
+};
+
+struct plan_node;
+
+struct share_plan {
+    std::vector<plan_node*> readers = {};  // of the kind `parameters`
+    bool is_domain = false;                // values that are only equal get different keys
+};
+
+// The node's result is: group.front() sign limit.
+struct clock_plan {
+    std::string sign;
+    expression limit;  // reads only the clock
+};
+
+struct grouping_plan {
+    struct copied_key {
+        slot into;
+        slot from;
+        std::vector<bool> is_grouped;  // by set
+    };
+    struct set_number {
+        slot into;
+        std::vector<std::int64_t> values;  // by set
+    };
+    std::vector<copied_key> keys = {};
+    std::vector<set_number> numbers = {};  // the first tells the sets apart
+    std::vector<bool> is_empty = {};       // by set
+};
+
+struct row_key_plan {
+    std::size_t statement = 0;
+    bool counts_copies = false;  // `group` is the whole row instead of a key
 };
 
 // A statement's rows as records.
@@ -211,7 +276,16 @@ enum class plan_kind : std::uint8_t {
     rank,
     union_all,
     encode,
-    output
+    output,
+    // The stored layout_text() has these numbers, so further kinds come last.
+    over,         // window functions with one frame
+    share,        // also passes its rows to leaves in another branch; `into` encodes `group`
+    parameters,   // such a leaf
+    clock,        // `into` compares a value with the clock
+    grouping,     // a row for each grouping set; `into` is null in the placeholder of an empty set
+    repeat,       // as many copies as group.front() says
+    first_event,  // the first event of each group
+    row_key       // `into` is a key for a result that has none
 };
 
 struct plan_node {
@@ -242,6 +316,9 @@ struct plan_node {
     rank_plan rank;
     result_plan* output = nullptr;
     record_slots encoded;
+    slot into = no_slot;  // of a mark join and the kinds that name it
+    std::variant<std::monostate, frame_plan, share_plan, clock_plan, grouping_plan, row_key_plan>
+        details;
 
     const relation& input() const { return inputs.front()->yields; }
     // Whether it stores the rows of that input.
@@ -307,6 +384,15 @@ bool contains_all(const slots& list, const slots& wanted);
 // Skips those that `to` has, and no_slot.
 void add_slots(slots& to, const slots& more);
 slots slots_read(const expression& of);
+// By its own expressions, keys and functions.
+slots slots_read(const plan_node& of);
+// Whether it is a grouping with a set that has a row even without input.
+bool has_empty_set(const plan_node& of);
+// Gives two values the same ordered form. False if no cast does that.
+bool convert_alike(plan& in, std::vector<expression>& values);
+// CASE WHEN condition THEN value END
+expression only_where(expression condition, expression value);
+bool is_integer_type(sql::type of);
 const expression& without_casts(const expression& of);
 // The sign, if it compares two values.
 std::string_view comparison_of(const expression& of);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "transforms/views/plan/join_order.hpp"
 #include "transforms/views/plan/needs.hpp"
 #include "transforms/views/plan/relations.hpp"
 #include "transforms/views/plan/result_planning.hpp"
@@ -55,6 +56,7 @@ result<void> add_statements(plan& into, std::span<const sql::select_statement> s
         warn_of_years(into, each);
     }
     for (std::size_t index = 0; index < selects.size(); ++index) {
+        order_joins(into, selects[index].root);
         auto done = derive_relation(into, selects[index].root);
         if (done) done = plan_result(into, statements[index], std::move(selects[index]));
         if (!done) return done;

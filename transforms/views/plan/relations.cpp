@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "transforms/views/plan/join_relation.hpp"
+#include "transforms/views/plan/over_planning.hpp"
 #include "transforms/views/plan/scan_columns.hpp"
 
 namespace weir::transforms::views {
@@ -46,10 +47,7 @@ void multiply_rows(relation& of, const slots& parts) {
 }
 
 void derive_expand(plan_node& node) {
-    const auto has_rows = [](const sql::row_step& step) {
-        return !std::ranges::all_of(step.sets, &sql::row_set::is_one_value);
-    };
-    if (std::ranges::none_of(node.expand.loops->steps, has_rows) || node.expand.is_one_row) return;
+    if (!multiplies_rows(node)) return;
     if (node.expand.key != no_slot) {
         multiply_rows(node.yields, {node.expand.key});
         node.yields.ties.back() = {node.expand.ordinality};
@@ -195,12 +193,6 @@ result<void> derive_aggregate(plan& in, plan_node& node) {
 
 result<void> derive_rank(plan& in, plan_node& node) {
     const auto& rank = node.rank;
-    if (rank.limit == no_limit && !in.options.is_query)
-        return refuse(
-            node.at,
-            "row_number, rank and dense_rank are not supported unless the enclosing query "
-            "limits them: SELECT ... FROM (SELECT ..., row_number() OVER (...) AS n ...) "
-            "AS t WHERE n <= 3");
     if (auto valid = derive_grouped(in, node); !valid) return valid;
     auto& out = node.yields;
     out.ties.insert(out.ties.begin(), rank.order.begin(), rank.order.end());
@@ -220,6 +212,64 @@ result<void> derive_rank(plan& in, plan_node& node) {
     const bool is_preferred = node.input().record_key != no_slot;
     out.keys.insert(is_preferred ? out.keys.begin() : out.keys.end(), by_place.begin(),
                     by_place.end());
+    return {};
+}
+
+result<void> derive_over(plan& in, plan_node*& place) {
+    auto& node = *place;
+    if (auto valid = derive_grouped(in, node); !valid) return valid;
+    const auto picks = [](const aggregate_plan& each) {
+        return each.method == aggregate_method::pick;
+    };
+    if (std::get<frame_plan>(node.details).is_whole() &&
+        std::ranges::none_of(node.aggregates, picks))
+        join_partition_totals(in, place);
+    return {};
+}
+
+result<void> derive_clock(plan_node& node) {
+    auto& out = node.yields;
+    if (out.window) return refuse(node.at, "now() is not supported after a window over a stream");
+    out.is_stream = out.is_event = out.is_in_order = false;
+    out.is_certain = true;
+    out.record_key = no_slot;
+    return {};
+}
+
+// These have several rows for one, and no key.
+void derive_copies(plan_node& node) {
+    auto& out = node.yields;
+    out.keys.clear();
+    out.is_one_row = out.is_event = false;
+    out.is_empty = out.is_empty && !has_empty_set(node);
+}
+
+// Finds the node that removes duplicates from the rows that have the time of a final window.
+void mark_deduplication(const plan& in, plan_node& node, const expression& time) {
+    const bool keeps_first = node.kind == plan_kind::rank && node.rank.limit == 1 &&
+                             node.rank.function == rank_function::row_number;
+    const bool is_distinct = node.clause == "DISTINCT" || node.clause == "UNION";
+    if (node.kind == plan_kind::aggregate || node.kind == plan_kind::rank) {
+        node.rank.precedes_final_window = (keeps_first || is_distinct) && !node.group.empty();
+        return;
+    }
+    const auto computed =
+        std::ranges::find(node.assignments, without_casts(time).index, &assignment::into);
+    const auto& source = computed == node.assignments.end() ? time : computed->value;
+    for (auto* each : node.inputs) {
+        if (node.kind != plan_kind::join || in.provides(*each, source))
+            mark_deduplication(in, *each, source);
+    }
+}
+
+// The events stay a stream, because a later duplicate never replaces the first.
+result<void> derive_first_event(plan_node& node) {
+    const auto is_descending = [](const ordered_slot& each) { return each.order.is_descending; };
+    if (std::ranges::any_of(node.rank.order, is_descending))
+        return refuse(node.at,
+                      "before a window with emit = \"final\", only the first of the duplicates "
+                      "can be kept; order them without DESC");
+    node.kind = plan_kind::first_event;
     return {};
 }
 
@@ -246,7 +296,8 @@ result<void> derive_union(plan& in, plan_node& node) {
     auto& out = node.yields = {.is_stream = left.is_stream && right.is_stream,
                                .is_event = left.is_event && right.is_event,
                                .is_empty = left.is_empty && right.is_empty,
-                               .is_certain = left.is_certain && right.is_certain};
+                               .is_certain = left.is_certain && right.is_certain,
+                               .has_parameters = left.has_parameters};
     if (!left.window) return {};
     out.window = {.end = in.add_slot({sql::type_id::timestamptz}, "window_end", node),
                   .ends = united_bounds(node, &window_slots::ends)};
@@ -268,9 +319,19 @@ bool reads_known_stream(const plan& in, const plan_node& node) {
 
 }  // namespace
 
+bool multiplies_rows(const plan_node& node) {
+    const auto has_rows = [](const sql::row_step& step) {
+        return !std::ranges::all_of(step.sets, &sql::row_set::is_one_value);
+    };
+    return node.expand.loops && !node.expand.is_one_row &&
+           std::ranges::any_of(node.expand.loops->steps, has_rows);
+}
+
 void assume_streams(plan& in, const plan_node& node, const expression& time) {
     if (node.kind == plan_kind::scan) in.inputs[node.scan.input].is_stream = true;
-    if (node.kind == plan_kind::aggregate || node.kind == plan_kind::rank) return;
+    const bool makes_table = node.kind == plan_kind::aggregate || node.kind == plan_kind::rank ||
+                             node.kind == plan_kind::over || node.kind == plan_kind::clock;
+    if (makes_table && !node.rank.precedes_final_window) return;
     const auto& plain = without_casts(time);
     const auto computed = std::ranges::find(node.assignments, plain.index, &assignment::into);
     const bool is_computed =
@@ -307,6 +368,8 @@ result<void> derive_relation(plan& in, plan_node*& place) {
     auto& node = *place;
     if (node.kind == plan_kind::join) return derive_join(in, place);
     const bool is_window = node.kind == plan_kind::window || node.kind == plan_kind::session;
+    if (is_window && in.options.definition.emits_once && !in.options.is_query)
+        mark_deduplication(in, node, in.read(node.window.time));
     if (is_window) assume_streams(in, node, in.read(node.window.time));
     if (node.kind == plan_kind::union_all && reads_known_stream(in, node))
         assume_streams(in, node, {});
@@ -315,12 +378,20 @@ result<void> derive_relation(plan& in, plan_node*& place) {
     }
     if (!node.inputs.empty()) node.yields = node.input();
     if (is_window) return derive_window(in, node);
+    if (node.rank.precedes_final_window && node.input().is_event) return derive_first_event(node);
     if (node.kind == plan_kind::aggregate) return derive_aggregate(in, node);
+    if (node.kind == plan_kind::rank && node.rank.limit == no_limit && !in.options.is_query)
+        count_ranks(node);
+    if (node.kind == plan_kind::over) return derive_over(in, place);
+    if (node.kind == plan_kind::clock) return derive_clock(node);
     if (node.kind == plan_kind::rank) return derive_rank(in, node);
     if (node.kind == plan_kind::union_all) return derive_union(in, node);
     if (node.kind == plan_kind::scan) derive_scan(in, node);
     if (node.kind == plan_kind::filter) derive_filter(node);
     if (node.kind == plan_kind::expand) derive_expand(node);
+    if (node.kind == plan_kind::grouping || node.kind == plan_kind::repeat) derive_copies(node);
+    if (node.kind == plan_kind::share) node.yields.is_event = false;
+    if (node.kind == plan_kind::parameters) node.yields.has_parameters = true;
     if (node.kind == plan_kind::one_row) node.yields = {.is_one_row = true, .keys = {slots()}};
     auto& ties = node.yields.ties;
     ties.insert(ties.begin(), node.rank.order.begin(), node.rank.order.end());

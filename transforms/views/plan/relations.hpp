@@ -11,6 +11,8 @@ result<void> derive_relation(plan& in, plan_node*& place);
 
 // Before derive_relation(): `time` is used as an event time.
 void assume_streams(plan& in, const plan_node& node, const expression& time);
+// Whether it is an expansion that may yield several rows for one.
+bool multiplies_rows(const plan_node& node);
 // Makes `time` move the watermark.
 plan_node& add_event_time(plan& in, plan_node*& place, slot time, int at);
 // Orders the rows by the key that it prefers.

@@ -1,7 +1,5 @@
 #include "transforms/views/plan/result_key.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
 #include "transforms/views/plan/scan_columns.hpp"
@@ -10,8 +8,8 @@ namespace weir::transforms::views {
 namespace {
 
 struct key_choice {
-    const plan& all;
-    const planned_select& rows;
+    plan& all;
+    planned_select& rows;
     result_plan& out;
     int at;
     const relation& yields = rows.root->yields;
@@ -74,6 +72,23 @@ struct key_choice {
         return !out.key_columns.empty();
     }
 
+    // A hash of the key that is not selected, or else of the row, with a number for each copy.
+    // Events need no key, so those without one get null.
+    result<void> make_up_key() {
+        const bool has_key = !yields.keys.empty() && !yields.key_may_repeat;
+        out.key_may_repeat = false;
+        if (!has_key && out.kind == data::result_kind::stream) {
+            out.record_key = all.compute(
+                rows.root, sql::constant_expression(sql::text_type, at, sql::null_datum()));
+            return {};
+        }
+        auto& node = all.add_above(rows.root, plan_kind::row_key, at);
+        node.details = row_key_plan{.statement = out.number, .counts_copies = !has_key};
+        node.group = has_key ? yields.keys.front() : out.columns;
+        node.into = out.record_key = all.add_slot(sql::text_type, "_key", node);
+        return choose_window_order({});
+    }
+
     result<void> choose_key() {
         if (const auto* part = out.projection->key_part())
             return choose_window_order(part->columns);
@@ -90,25 +105,13 @@ struct key_choice {
         for (const auto& key : yields.keys) {
             if (take_computed_key(key)) return choose_window_order(key);
         }
-        if (yields.keys.empty())
-            return refuse(at,
-                          "the rows of this result have no key, as after UNION ALL or unnest; "
-                          "select a unique value AS _key");
-        const auto& missing = all.places[*std::ranges::find_if_not(yields.keys[0], is_selected)];
-        auto what = missing.name.empty() ? std::string("an expression of GROUP BY or DISTINCT ON")
-                                         : fmt::format("column \"{}\"", missing.name);
-        if (missing.origin->kind == plan_kind::scan)
-            what += fmt::format(" of \"{}\"", all.inputs[missing.origin->scan.input].shape.topic);
-        return refuse(at, fmt::format("{} is part of the result's key, so it must be selected; or "
-                                      "select another unique value AS _key",
-                                      what));
+        return make_up_key();
     }
 };
 
 }  // namespace
 
-result<void> choose_result_key(const plan& in, const planned_select& rows, result_plan& into,
-                               int at) {
+result<void> choose_result_key(plan& in, planned_select& rows, result_plan& into, int at) {
     return key_choice{in, rows, into, at}.choose_key();
 }
 

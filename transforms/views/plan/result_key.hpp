@@ -6,7 +6,6 @@
 namespace weir::transforms::views {
 
 // `into` has its kind and its projection.
-result<void> choose_result_key(const plan& in, const planned_select& rows, result_plan& into,
-                               int at);
+result<void> choose_result_key(plan& in, planned_select& rows, result_plan& into, int at);
 
 }  // namespace weir::transforms::views

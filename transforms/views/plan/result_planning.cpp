@@ -89,6 +89,7 @@ class result_planner {
 
     result<void> bind_projection() {
         select_tree tree(all_, nullptr, 0);
+        tree.keeps_outer = true;
         sql::select_statement select{.into = out_.topic, .at = at_};
         out_.removes_by_key = true;
         for (const auto& each : rows_.columns) {
@@ -142,8 +143,11 @@ class result_planner {
                 types.columns.push_back({name, streams::in_microseconds(sql::encoding_in_json(
                                                    all_.places[place].type.is))});
         }
+        const auto plain = rows_.root->kind == plan_kind::row_key
+                               ? streams::string_key_types
+                               : streams::key_types_of(*out_.projection);
         out_.key_prefix = types.columns.empty()
-                              ? streams::key_prefix(streams::key_types_of(*out_.projection))
+                              ? streams::key_prefix(plain)
                               : streams::key_prefix(data::write_types_headers(types).back());
     }
 

@@ -4,11 +4,12 @@
 
 #include <algorithm>
 
-#include "transforms/sql/functions/resolution.hpp"
 #include "transforms/sql/syntax/stack_room.hpp"
 #include "transforms/views/plan/from_planning.hpp"
 #include "transforms/views/plan/group_planner.hpp"
+#include "transforms/views/plan/over_planning.hpp"
 #include "transforms/views/plan/selected_sets.hpp"
+#include "transforms/views/plan/set_planning.hpp"
 #include "transforms/views/plan/subquery_planning.hpp"
 
 namespace weir::transforms::views {
@@ -19,7 +20,7 @@ using sql::syntax_node;
 // Each is a level of recursion at run time.
 constexpr std::size_t plan_nodes_max = 1000;
 
-bool is_ranking_call(const syntax_node& of) {
+bool is_over_call(const syntax_node& of) {
     return of.is_over;
 }
 
@@ -27,7 +28,8 @@ void find_calls(syntax_node& of, bool (*matches)(const syntax_node&),
                 std::vector<syntax_node*>& into) {
     if (matches(of)) return into.push_back(&of);
     // The binder refuses both kinds of calls within an aggregate.
-    if (of.kind == sql::node_kind::call && sql::is_aggregate(of.names.back())) return;
+    if (of.kind == sql::node_kind::call && !of.is_over && sql::is_aggregate(of.names.back()))
+        return;
     for (auto& each : of.arguments)
         find_calls(each, matches, into);
 }
@@ -37,13 +39,16 @@ class select_planner {
     select_planner(plan& into, sql::select_statement select, sql::from_scope* outer)
         : all_(into), select_(std::move(select)), tree_(into, outer, select_.level) {}
 
-    result<planned_select> run(std::vector<expression>* correlated) {
-        auto done = select_.branches.empty() ? plan_source(correlated) : plan_union();
+    result<planned_select> run(select_use use) {
+        out_.outer.push_back(tree_.outer);
+        auto done = select_.branches.empty() ? plan_source(use) : plan_union();
         if (done && all_.options.expands_early) done = plan_sets_early();
         if (done) done = expand_stars();
         if (done) done = plan_clauses(place_of_sets(select_, tree_.names));
         if (!done) return std::unexpected(done.error());
         out_.root = tree_.root;
+        out_.outer.front() = tree_.outer;
+        if (groups_ && select_.group_by.empty()) out_.total = &groups_->node();
         if (!groups_ && !select_.is_distinct)
             std::ranges::move(hidden_, std::back_inserter(out_.columns));
         return std::move(out_);
@@ -59,7 +64,7 @@ class select_planner {
         auto done = expand_at(after_where);
         if (done) done = plan_groups();
         if (done) done = expand_at(after_groups);
-        if (done) done = plan_ranking();
+        if (done) done = plan_window_functions();
         if (done) done = expand_at(after_ranking);
         if (done && sorts_first) done = plan_order();
         if (done) done = expand_at(after_distinct_on);
@@ -101,15 +106,14 @@ class select_planner {
         return {};
     }
 
-    result<void> plan_source(std::vector<expression>* correlated) {
+    result<void> plan_source(select_use use) {
         const auto first = all_.nodes.size();
         auto done = plan_from(tree_, select_.from);
         const bool keeps_rows = !is_grouped() && !select_.limit && !select_.offset &&
-                                select_.distinct_on.empty() && calls(is_ranking_call).empty();
-        if (correlated != nullptr && keeps_rows) {
-            tree_.correlated = correlated;
-            select_.is_distinct = false;
-        }
+                                select_.distinct_on.empty() && calls(is_over_call).empty();
+        if (keeps_rows && use == select_use::existence) select_.is_distinct = false;
+        if (keeps_rows && use != select_use::whole && !select_.is_distinct)
+            tree_.correlated = &out_.correlated;
         if (done && select_.where)
             done = plan_condition(tree_, *select_.where, tree_.plain, "argument of WHERE");
         for (auto index = first; index < all_.nodes.size(); ++index)
@@ -117,55 +121,13 @@ class select_planner {
         return done;
     }
 
-    // Both sides assign the same slots.
     result<void> plan_union() {
-        auto& node = all_.add_leaf(plan_kind::union_all, select_.branches.back()->at);
-        std::vector<planned_select> sides;
-        for (const auto& each : select_.branches) {
-            auto side = plan_select(all_, *each, &tree_.names);
-            if (!side) return std::unexpected(side.error());
-            node.inputs.push_back(&all_.add_above(side->root, plan_kind::compute, each->at));
-            side->columns.resize(side->values.size());
-            sides.push_back(std::move(*side));
-        }
-        constexpr auto kind = &sql::table_column::kind;
-        if (!std::ranges::equal(sides[0].columns, sides[1].columns, {}, kind, kind)) {
-            const auto stars =
-                std::ranges::count(sides[0].columns, sql::column_kind::members, kind) +
-                std::ranges::count(sides[1].columns, sql::column_kind::members, kind);
-            return sql::refuse_types(
-                {node.at, "each UNION query must have the same number of columns"}, stars > 0);
-        }
-        for (std::size_t index = 0; index < sides[0].values.size(); ++index) {
-            auto value = unite(node, {sides[0].values[index], sides[1].values[index]});
-            if (!value) return std::unexpected(value.error());
-            auto column = sides[0].columns[index];
-            column.value = std::move(*value);
-            column.source = nullptr;
-            select_.outputs.push_back(output_for(column, column.value.at));
-        }
-        tree_.root = &node;
+        const auto columns = plan_set_operation(tree_, select_, out_);
+        if (!columns) return std::unexpected(columns.error());
+        for (const auto& each : *columns)
+            select_.outputs.push_back(output_for(each, each.value.at));
+        if (select_.combination != sql::set_operator::unite) select_.is_distinct = false;
         return {};
-    }
-
-    result<expression> unite(plan_node& node, std::array<expression, 2> values) {
-        const sql::type types[] = {values[0].type, values[1].type};
-        const bool is_open = values[0].has_open_type() || values[1].has_open_type();
-        const auto common = sql::common_type(types);
-        if (!common)
-            return sql::refuse_types(
-                {values[1].at, fmt::format("UNION types {} and {} cannot be matched",
-                                           sql::name_of(types[0]), sql::name_of(types[1]))},
-                is_open);
-        auto out = all_.read(all_.add_slot(*common, "", node), values[0].at);
-        out.is_type_guessed = is_open;
-        for (std::size_t side = 0; side < 2; ++side) {
-            auto value =
-                tree_.plain.coerce(std::move(values[side]), *common, sql::cast_context::implicit);
-            if (!value) return value;
-            node.inputs[side]->assignments.push_back({out.index, std::move(*value)});
-        }
-        return out;
     }
 
     result<void> plan_sets(set_place sets) {
@@ -243,35 +205,20 @@ class select_planner {
         return plan_condition(tree_, *select_.having, *groups_, "argument of HAVING");
     }
 
-    result<slot> compared_slot(const syntax_node& written, std::string_view use) {
-        auto value = binder().bind(written);
-        if (!value) return std::unexpected(value.error());
-        tree_.names.note_call(use, {&*value, 1});
-        return tree_.slot_of(std::move(*value));
-    }
-
-    result<void> plan_ranking() {
-        const auto found = calls(is_ranking_call);
-        if (found.empty()) return {};
-        const auto& call = *found.front();
-        const auto& name = call.names.back();
-        rank_plan rank{.function = name == "rank"         ? rank_function::rank
-                                   : name == "dense_rank" ? rank_function::dense_rank
-                                                          : rank_function::row_number};
-        slots partition;
-        for (const auto& each : call.arguments) {
-            const bool is_order = each.kind == sql::node_kind::sort_key;
-            if (!is_order && each.kind != sql::node_kind::partition_key)
-                return refuse(each.at, name + " takes no arguments");
-            const auto place = compared_slot(each.arguments.front(), is_order ? "ORDER BY" : "=");
-            if (!place) return std::unexpected(place.error());
-            if (is_order) rank.order.push_back({*place, {each.is_descending, each.nulls_first}});
-            if (!is_order) add_slots(partition, {*place});
+    result<void> plan_window_functions() {
+        auto found = calls(is_over_call);
+        over_planner functions(tree_, binder());
+        while (!found.empty()) {
+            auto value = functions.add(*found.front());
+            if (!value) return std::unexpected(value.error());
+            std::vector<syntax_node*> same;
+            std::erase_if(found, [&, first = found.front()](syntax_node* each) {
+                return sql::is_same(*each, *first) && same.emplace_back(each) != nullptr;
+            });
+            if (auto replaced = replace(same, std::move(*value), ""); !replaced) return replaced;
         }
-        auto& node = add_rank("PARTITION BY", call.at, std::move(rank), std::move(partition));
-        node.rank.into = all_.add_slot({sql::type_id::int8}, "", node);
-        return replace(found, all_.read(node.rank.into),
-                       "a second window function in one select is not supported");
+        functions.finish();
+        return {};
     }
 
     plan_node& add_rank(std::string_view clause, int at, rank_plan rank, slots partition) {
@@ -321,7 +268,7 @@ class select_planner {
     result<slot> referred_slot(const syntax_node& of, std::string_view clause) {
         const auto written = sql::referred(of, select_, clause);
         if (!written) return std::unexpected(written.error());
-        auto out = compared_slot(**written, clause == "ORDER BY" ? clause : "=");
+        auto out = tree_.compared_slot(**written, binder(), clause == "ORDER BY" ? clause : "=");
         const bool selects_all = std::ranges::any_of(select_.outputs, &sql::select_output::is_all);
         if (!out || !select_.is_distinct || selects_all || contains(distinct_, *out)) return out;
         return refuse(of.at,
@@ -392,14 +339,31 @@ class select_planner {
 }  // namespace
 
 result<planned_select> plan_select(plan& into, sql::select_statement select, sql::from_scope* outer,
-                                   std::vector<expression>* correlated) {
+                                   select_use use) {
     if (sql::stack_room_bytes() == 0) return refuse(select.at, sql::too_deep);
     if (auto fits = into.state.grow(select.size, select.at); !fits)
         return std::unexpected(fits.error());
     if (into.nodes.size() > plan_nodes_max)
         return refuse(select.at, fmt::format("the transform has more than {} operators; split it",
                                              plan_nodes_max));
-    return std::make_unique<select_planner>(into, std::move(select), outer)->run(correlated);
+    return std::make_unique<select_planner>(into, std::move(select), outer)->run(use);
+}
+
+result<void> check_columns(const planned_select& of, std::size_t count, int at) {
+    const auto is_value = [](const auto& each) { return each.kind == sql::column_kind::value; };
+    const auto shown = std::span(of.columns).first(of.values.size());
+    const bool is_known = std::ranges::all_of(shown, is_value);
+    if (is_known && shown.size() == count) return {};
+    return sql::refuse_types(
+        {at, count == 1 ? "subquery must return only one column"
+                        : fmt::format("subquery must return {} columns", count)},
+        !is_known);
+}
+
+plan_node& add_total(plan& in, planned_select& of, int at) {
+    of.total = &in.add_above(of.root, plan_kind::aggregate, at);
+    of.total->clause = "a subquery";
+    return *of.total;
 }
 
 }  // namespace weir::transforms::views

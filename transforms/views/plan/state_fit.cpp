@@ -48,7 +48,8 @@ class state_comparison {
         if (is_vacant(before)) return !is_total(now) && is_vacant(now);
         if (before.emits_at_close != now.emits_at_close || before.join.kind != now.join.kind)
             return false;
-        const bool orders = before.kind == plan_kind::rank;
+        const bool orders = before.kind == plan_kind::rank || before.kind == plan_kind::over ||
+                            before.kind == plan_kind::first_event;
         for (std::size_t side = 0; side < before.inputs.size(); ++side) {
             if (!before.stores(side)) continue;
             const auto& [one, two] = std::pair(before.inputs[side], now.inputs[side]);
@@ -73,7 +74,8 @@ class state_comparison {
             return node.scan.input == change_.input &&
                    (was_empty_ || !change_.before.inputs[change_.input].is_stream);
         }
-        if (node.inputs.empty() || is_total(node) || node.expand.is_one_row) return false;
+        if (node.inputs.empty() || is_total(node) || node.expand.is_one_row || has_empty_set(node))
+            return false;
         const auto is_empty = [this](const plan_node* each) { return yields_nothing(*each); };
         const bool is_join = node.kind == plan_kind::join;
         if (node.kind == plan_kind::union_all || (is_join && node.join.kind == join_kind::full))

@@ -21,6 +21,8 @@ class traits_search {
     statement_traits found;
 
     std::size_t search(const sql::select_statement& of) {
+        const auto* const outer = std::exchange(select_, &of);
+        const bool was_compared = std::exchange(is_compared_, false);
         std::size_t topics = search(of.from);
         for (const auto& each : of.branches)
             topics += search_inner(*each);
@@ -35,6 +37,8 @@ class traits_search {
         for (const auto* each : {&of.where, &of.having, &of.limit})
             topics += *each ? search(**each) : 0;
         found.needs_operators |= topics > 1 || !of.branches.empty() || !of.distinct_on.empty();
+        select_ = outer;
+        is_compared_ = was_compared;
         return std::min<std::size_t>(topics, 2);
     }
 
@@ -49,7 +53,7 @@ class traits_search {
     std::size_t search(std::span<const sql::select_origin> from) {
         std::size_t topics = 0;
         for (const auto& each : from) {
-            const auto own = each.function         ? search(*each.function)
+            const auto own = each.function         ? search_function(*each.function)
                              : each.select         ? search_inner(*each.select)
                              : !each.group.empty() ? search(each.group)
                                                    : add_topic(each);
@@ -61,20 +65,40 @@ class traits_search {
         return topics;
     }
 
+    std::size_t search_function(const sql::syntax_node& call) {
+        const auto* const select = std::exchange(select_, nullptr);
+        const auto out = search(call);
+        select_ = select;
+        return out;
+    }
+
+    // The planner finds the clock only in the expressions of a select over a topic.
+    bool may_follow_clock(std::string_view function) const {
+        return is_compared_ && sql::is_clock_function(function) && select_ != nullptr &&
+               sql::topic_of(*select_) != nullptr;
+    }
+
     std::size_t search(const sql::syntax_node& of) {
         std::size_t topics = of.select ? search_inner(*of.select) : 0;
-        found.needs_operators |= topics > 0 || of.is_over;
+        found.needs_operators |= topics > 0 || of.is_over ||
+                                 of.kind == sql::node_kind::grouping_set ||
+                                 (of.kind == sql::node_kind::call && of.names.back() == "grouping");
         if (of.kind == sql::node_kind::call && found.changing_call == nullptr) {
             for (const auto& each : sql::functions_named(of.names.back())) {
                 if (each.name == "parse_syslog") {
                     found.dated_call = &of;
-                } else if (!each.is_immutable && each.count == of.arguments.size()) {
+                } else if (!each.is_immutable && each.count == of.arguments.size() &&
+                           !may_follow_clock(each.name)) {
                     found.changing_call = &of;
                 }
             }
         }
+        const bool compares = of.kind == sql::node_kind::between ||
+                              (of.kind == sql::node_kind::operation && sql::is_comparison(of.text));
+        const bool was_compared = std::exchange(is_compared_, is_compared_ || compares);
         for (const auto& each : of.arguments)
             topics += search(each);
+        is_compared_ = was_compared;
         return topics;
     }
 
@@ -85,6 +109,8 @@ class traits_search {
     }
 
     std::map<const sql::select_statement*, std::size_t> searched_;
+    const sql::select_statement* select_ = nullptr;
+    bool is_compared_ = false;
 };
 
 }  // namespace

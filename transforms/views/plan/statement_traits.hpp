@@ -11,7 +11,8 @@ struct statement_traits {
     bool needs_operators = false;                   // sql::query cannot run it
     bool has_window = false;
     bool is_stateful = false;
-    // A call of now() or the like. It would give another value when its row is removed.
+    // A call that would give another value when its row is removed, such as now() outside of a
+    // comparison.
     const sql::syntax_node* changing_call = nullptr;
     // A call of parse_syslog(), which takes a missing year from the time of an event.
     const sql::syntax_node* dated_call = nullptr;

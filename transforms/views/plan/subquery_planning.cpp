@@ -1,7 +1,8 @@
 #include "transforms/views/plan/subquery_planning.hpp"
 
-#include "transforms/views/plan/conditions.hpp"
-#include "transforms/views/plan/select_planning.hpp"
+#include "transforms/views/plan/correlation.hpp"
+#include "transforms/views/plan/group_planner.hpp"
+#include "transforms/views/plan/subquery_tests.hpp"
 
 namespace weir::transforms::views {
 namespace {
@@ -10,16 +11,6 @@ using sql::node_kind;
 
 bool is_topic_subquery(const sql::syntax_node& of, node_kind kind) {
     return of.kind == kind && sql::topic_of(*of.select) != nullptr;
-}
-
-bool compares_with_subquery(const sql::syntax_node& of, node_kind kind) {
-    return of.kind == kind && is_topic_subquery(of.arguments[1], node_kind::array_select);
-}
-
-result<expression> only_column(const planned_select& of, int at) {
-    if (of.columns.size() != 1 || of.columns.front().kind != sql::column_kind::value)
-        return refuse(at, "subquery must return only one column");
-    return of.columns.front().value;
 }
 
 // Whether the value fails if all columns of `source` have failed.
@@ -37,39 +28,6 @@ bool always_reads(const plan& in, const expression& value, const plan_node& sour
     return (value.kind == coalesce || value.kind == case_when) && reads(value.arguments.front());
 }
 
-// EXISTS (...), or value IN (...).
-result<void> plan_semi_join(select_tree& tree, const sql::syntax_node& of, join_kind kind,
-                            sql::binder& with) {
-    const bool is_in = of.kind == node_kind::any_of;
-    auto value = is_in ? with.bind(of.arguments[0]) : expression();
-    if (!value) return std::unexpected(value.error());
-    auto select = *(is_in ? of.arguments[1] : of).select;
-    if (!is_in && select.limit && select.limit->text == "1" && !select.offset) select.limit.reset();
-    std::vector<expression> conditions;
-    const bool may_correlate = tree.target == &tree.root && &with == &tree.plain;
-    const auto inner = plan_select(tree.all, std::move(select), &tree.names,
-                                   may_correlate ? &conditions : nullptr);
-    if (!inner) return std::unexpected(inner.error());
-    if (is_in) {
-        auto equal = only_column(*inner, of.at);
-        if (equal)
-            equal = tree.plain.bind_call_of(
-                of.text, of.at, sql::list_of(std::move(*value), std::move(*equal)), true);
-        if (!equal) return std::unexpected(equal.error());
-        if (equal->type != sql::boolean_type) return refuse(of.at, "ANY needs a comparison");
-        conditions.push_back(std::move(*equal));
-    }
-    auto* const target = std::exchange(tree.target, &tree.root);
-    auto& join = tree.add_join(*inner->root, kind, of.at);
-    tree.target = target;
-    join.clause = is_in ? "IN" : "EXISTS";
-    for (auto& each : conditions) {
-        if (auto valid = tree.check_value(each, join); !valid) return valid;
-        add_join_condition(tree.all, join, std::move(each));
-    }
-    return {};
-}
-
 // 0: it reads no column; 1: all have their table's name; 2: one has not.
 int unqualified_level(const sql::syntax_node& of) {
     int out = of.kind != node_kind::column ? 0 : of.names.size() > 1 ? 1 : 2;
@@ -78,11 +36,51 @@ int unqualified_level(const sql::syntax_node& of) {
     return out;
 }
 
+// The aggregate or the LIMIT that leaves one row at most.
+struct single_row {
+    plan_node* source = nullptr;
+    bool is_filtered = false;
+};
+
+single_row single_row_of(const planned_select& of) {
+    single_row out{of.root};
+    while (out.source->kind == plan_kind::compute || out.source->kind == plan_kind::filter) {
+        out.is_filtered |= out.source->kind == plan_kind::filter;
+        out.source = out.source->inputs.front();
+    }
+    const auto& node = *out.source;
+    const bool is_first_row = node.kind == plan_kind::rank && node.rank.into == no_slot &&
+                              node.rank.limit - node.rank.offset <= 1;
+    return node.group.empty() && (node.kind == plan_kind::aggregate || is_first_row) ? out
+                                                                                     : single_row();
+}
+
+// Any row of the subquery gives the value, and a second one is an error.
+result<expression> expect_one_row(select_tree& tree, planned_select& inner, const expression& value,
+                                  int at) {
+    auto& total = add_total(tree.all, inner, at);
+    const auto count = add_aggregate(tree.all, total, "count", {});
+    const auto first = tree.read_like(add_aggregate(tree.all, total, "min", {value.index}), value);
+    auto is_only = tree.plain.bind_call_of("(only row)", at, {tree.all.read(count, at)});
+    return is_only ? only_where(std::move(*is_only), first) : is_only;
+}
+
+result<expression> collect_rows(select_tree& tree, planned_select& inner, const expression& value,
+                                int at) {
+    if (value.type.is_array) return refuse(at, "nested arrays are not supported");
+    auto& total = add_total(tree.all, inner, at);
+    const auto items =
+        tree.all.read(add_aggregate(tree.all, total, "array_agg", {value.index}), at);
+    return sql::expression_over(
+        sql::expression_kind::coalesce, items.type, at,
+        {items, sql::constant_expression(items.type, at, sql::array_datum({}))});
+}
+
 }  // namespace
 
 void note_equality(plan& in, const sql::syntax_node& condition) {
     const auto& sides = condition.arguments;
-    if (condition.kind == node_kind::logic_and) {
+    if (condition.kind == node_kind::logic_and || condition.kind == node_kind::logic_or) {
         for (const auto& each : sides)
             note_equality(in, each);
     } else if (condition.kind == node_kind::operation && condition.text == "=") {
@@ -102,51 +100,53 @@ result<void> plan_condition(select_tree& tree, const sql::syntax_node& condition
     }
     const bool is_negated = condition.kind == node_kind::logic_not;
     const auto& test = is_negated ? condition.arguments.front() : condition;
-    const bool is_in = compares_with_subquery(test, node_kind::any_of);
-    if ((is_in && is_negated) || compares_with_subquery(test, node_kind::all_of))
-        return refuse(condition.at,
-                      "NOT IN (SELECT ...) and ALL (SELECT ...) are not supported; use NOT EXISTS");
+    const bool is_in = !is_negated && test.kind == node_kind::any_of &&
+                       is_topic_subquery(test.arguments[1], node_kind::array_select) &&
+                       !compares_with_extreme(test);
     if (is_in || is_topic_subquery(test, node_kind::exists))
         return plan_semi_join(tree, test, is_negated ? join_kind::anti : join_kind::semi, with);
     note_equality(tree.all, condition);
+    tree.keeps_outer = tree.correlated != nullptr;
     auto bound = with.bind_as(condition, sql::boolean_type, what);
+    tree.keeps_outer = false;
     if (!bound) return std::unexpected(bound.error());
-    if (tree.correlated != nullptr && !tree.all.provides(*tree.root, *bound)) {
-        tree.correlated->push_back(std::move(*bound));
-        return {};
-    }
-    if (auto valid = tree.check_value(*bound, *tree.root); !valid) return valid;
-    add_condition(tree.all, tree.root, std::move(*bound));
+    if (tree.correlated == nullptr || tree.all.provides(*tree.root, *bound))
+        return tree.add_condition(std::move(*bound));
+    tree.correlated->push_back(std::move(*bound));
     return {};
 }
 
-result<expression> plan_scalar_subquery(select_tree& tree, const sql::syntax_node& of) {
-    if (of.kind != node_kind::scalar_select)
-        return refuse(of.at,
-                      "this subquery is not supported: EXISTS and IN must be conditions of WHERE "
-                      "that only AND combines");
-    const auto inner = plan_select(tree.all, *of.select, &tree.names);
-    if (!inner) return std::unexpected(inner.error());
-    auto* source = inner->root;
-    bool may_be_empty = false;
-    while (source->kind == plan_kind::compute || source->kind == plan_kind::filter) {
-        may_be_empty |= source->kind == plan_kind::filter;
-        source = source->inputs.front();
+result<expression> join_value(select_tree& tree, planned_select& inner, expression value, int at) {
+    if (inner.is_correlated_total()) {
+        auto exists = join_total(tree, inner, at);
+        if (!exists || exists->is_constant()) return exists ? value : exists;
+        return only_where(std::move(*exists), std::move(value));
     }
-    const bool is_first_row = source->kind == plan_kind::rank && source->rank.into == no_slot &&
-                              source->rank.limit - source->rank.offset <= 1;
-    if (!source->group.empty() || (source->kind != plan_kind::aggregate && !is_first_row))
-        return refuse(of.at,
-                      "this subquery is not supported as a value: it must be an aggregate without "
-                      "GROUP BY, or have LIMIT 1");
-    auto value = only_column(*inner, of.at);
-    if (!value) return value;
+    const auto [source, is_filtered] = single_row_of(inner);
+    const bool is_first_row = source->kind == plan_kind::rank;
     // An error may take the place of the first row only if it is certain to reach the value.
-    source->is_value = !is_first_row || (!may_be_empty && always_reads(tree.all, *value, *source));
+    source->is_value = !inner.is_correlated() &&
+                       (!is_first_row || (!is_filtered && always_reads(tree.all, value, *source)));
     // With an inner join, a value that fails leaves the rows out instead of becoming null.
-    tree.add_join(*inner->root, may_be_empty || is_first_row ? join_kind::left : join_kind::inner,
-                  of.at);
+    const bool may_be_empty = is_filtered || is_first_row || inner.is_correlated();
+    const auto join =
+        join_subquery(tree, inner, may_be_empty ? join_kind::left : join_kind::inner, {}, at);
+    if (!join) return std::unexpected(join.error());
     return value;
+}
+
+result<expression> plan_scalar_subquery(select_tree& tree, const sql::syntax_node& of) {
+    if (of.kind == node_kind::exists) return plan_exists(tree, of);
+    auto inner = plan_select(tree.all, *of.select, &tree.names);
+    if (!inner) return std::unexpected(inner.error());
+    if (auto fits = check_columns(*inner, 1, of.at); !fits) return std::unexpected(fits.error());
+    result<expression> value = inner->columns.front().value;
+    if (of.kind == node_kind::array_select) {
+        value = collect_rows(tree, *inner, *value, of.at);
+    } else if (!inner->is_correlated_total() && single_row_of(*inner).source == nullptr) {
+        value = expect_one_row(tree, *inner, *value, of.at);
+    }
+    return value ? join_value(tree, *inner, std::move(*value), of.at) : value;
 }
 
 }  // namespace weir::transforms::views

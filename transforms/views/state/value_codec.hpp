@@ -19,6 +19,8 @@ struct value_type {
 struct sort_order {
     bool is_descending = false;
     bool nulls_first = false;
+
+    bool operator==(const sort_order&) const = default;
 };
 
 // The ordered form: bytes compare like sql::order_of(), equal values have equal bytes, and no value

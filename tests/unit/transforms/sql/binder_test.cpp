@@ -75,8 +75,8 @@ TEST(mistakes, have_their_place) {
     EXPECT_EQ(evaluated("true AND 1"), "9! argument of AND must be type boolean, not type integer");
     EXPECT_EQ(evaluated("(SELECT 1)"), "0! a subquery is not supported");
     EXPECT_EQ(evaluated("row_number() OVER ()"),
-              "0! row_number() OVER (...) is not supported here: select it in a subquery over a "
-              "topic, and limit it with <, <= or =");
+              "0! row_number() OVER (...) is not supported here: it belongs in the select "
+              "list or ORDER BY of a select over a topic");
     EXPECT_EQ(evaluated("x::money"), "3! type \"money\" does not exist");
     EXPECT_EQ(evaluated(std::string(3000, '(') + "1" + std::string(3000, ')')), "= 1");
     std::string deep = "x";

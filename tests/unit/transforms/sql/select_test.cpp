@@ -321,23 +321,25 @@ TEST(group_keys, match_other_qualifiers_and_have_members) {
 
 TEST(selects, refuse_by_name_what_no_operator_computes) {
     check_cases(R"x(
-        SELECT lag(id) OVER (ORDER BY id) FROM t ==> [lag] the window function lag is not supported;
-        SELECT sum(id) OVER () FROM t ==> [sum] the window function sum is not supported;
+        SELECT lag(id) FROM t ==> [lag] window function lag requires an OVER clause;
+        SELECT sum(DISTINCT id) OVER () FROM t ==> [sum] DISTINCT and ORDER BY within a call;
         SELECT rank(id) OVER () FROM t ==> [ran] rank takes no arguments;
         SELECT rank() FROM t ==> [ran] window function rank requires an OVER clause;
         SELECT rank() OVER w FROM t ==> [w F] window "w" does not exist;
         SELECT rank() OVER (w ORDER BY 1) FROM t WINDOW w AS (ORDER BY id) ==> [(w ] cannot overr;
         SELECT 1 FROM t NATURAL JOIN u ==> [NAT] NATURAL JOIN is not supported;
-        SELECT id FROM t INTERSECT SELECT 1 ==> [INT] INTERSECT is not supported;
-        SELECT id FROM t EXCEPT SELECT 1 UNION SELECT 2 ==> [EXC] EXCEPT is not supported;
-        SELECT 1 FROM t GROUP BY ROLLUP (id) ==> [ROL] ROLLUP is not supported;
-        SELECT 1 FROM t GROUP BY CUBE (id) ==> [CUB] CUBE is not supported;
-        SELECT 1 FROM t GROUP BY GROUPING SETS (id, ()) ==> [GRO] GROUPING SETS is not supported;
+        SELECT (id, 1) = (1, 2, 3) FROM t ==> [(1,] unequal number of entries in row expressions;
+        SELECT (id, 1) FROM t ==> [(id] ROW(...) is supported only beside another row;
+        SELECT stddev(DISTINCT id) FROM t ==> [std] DISTINCT is not supported in stddev;
         )x");
 }
 
 TEST(selects, refuse_by_name_what_needs_state) {
     check_cases(R"x(
+        SELECT id FROM t INTERSECT SELECT 1 ==> [INT] INTERSECT is not supported;
+        SELECT id FROM t EXCEPT SELECT 1 ==> [EXC] EXCEPT is not supported;
+        SELECT sum(id) OVER () FROM t ==> [sum] sum() OVER (...) is not supported here;
+        SELECT 1 FROM t GROUP BY ROLLUP (id) ==> [ROL] grouping sets are not supported;
         SELECT id FROM t UNION SELECT id FROM t ==> [UNI] UNION is not supported;
         WITH RECURSIVE a AS (SELECT 1) SELECT id FROM t ==> [WIT] WITH RECURSIVE is not supported;
         WITH a AS (DELETE FROM t) SELECT id FROM t ==> [a A] DELETE is not supported;

@@ -1,5 +1,6 @@
 // Goal: what a group shows, where a selected function expands, and what repeated changes cost.
 // Method: scripted records; the cost is the number of entries that are read from the store.
+#include "tests/unit/transforms/views/counting_store.hpp"
 #include "tests/unit/transforms/views/view_rig.hpp"
 
 namespace weir::transforms::views {
@@ -66,29 +67,6 @@ TEST(operators, a_limit_takes_the_first_elements) {
                     ElementsAre("b {'id':1}"));
     }
 }
-
-class counting_store final : public data::state_store {
-  public:
-    explicit counting_store(data::state_store& inner) : inner_(inner) {}
-
-    std::optional<std::string_view> get(std::string_view key) override { return inner_.get(key); }
-    void put(std::string_view key, std::string_view value) override { inner_.put(key, value); }
-    void erase(std::string_view key) override { inner_.erase(key); }
-    std::optional<data::state_entry> seek(std::string_view key) override {
-        return inner_.seek(key);
-    }
-    std::optional<data::state_entry> next() override {
-        ++entries_read;
-        return inner_.next();
-    }
-    std::map<std::uint16_t, data::state_usage> usage() const override { return inner_.usage(); }
-    bool has_failed() const override { return false; }
-
-    int entries_read = 0;
-
-  private:
-    data::state_store& inner_;
-};
 
 TEST(operators, a_row_costs_two_updates_however_often_a_step_changes_it) {
     constexpr int rows = 500;
