@@ -243,6 +243,8 @@ class AnalyticQueryMaker(QueryMaker):
                           f"GROUPING SETS (({listed}), {two}, (), ())",
                           f"GROUPING SETS (CUBE ({one}), ({listed})), ROLLUP (({two}, {one}))"])
         values = {**keys, **self.aggregates(rows), f"grouping({two}, {one})": "int"}
+        if re.fullmatch(r"\w+\.\w+", one) and keys[one] == "int":
+            values[self.scalar(Rows("", {one: "int"}, None))] = "int"
         return self.listed(values, f"{self.where(rows)} GROUP BY {sets}", None)
 
     def select(self, size):

@@ -116,6 +116,7 @@ outcome view_run::take(partition_state& from, const data::topic_record& record,
                        std::int64_t now_us) {
     auto& progress = state.progress;
     if (progress.needs_rewind || record.offset < from.next_offset) return {};
+    state.context.now_us = now_us;
     const data::arena::scope temporary(state.context.memory);
     auto& input = state.inputs[from.input];
     // The converter "json" writes the tombstone of an unwrapped delete as this text.
@@ -215,7 +216,6 @@ outcome view_run::take_event(partition_state& from, const input_record& record,
     const auto& value = record.value;
     const bool is_row = value.row != nullptr || (input.is_log && !value.is_tombstone());
     if (!is_row || value.record->offset < from.start_offset) return {};
-    context.now_us = now_us;
     if (builder.flow() == nullptr || context.is_replaying || state.is_checking_deletes)
         [[unlikely]] {
         if (auto ready = builder.current() == nullptr ? outcome() : prepare_flow(); !ready)

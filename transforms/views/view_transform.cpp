@@ -192,12 +192,16 @@ result<void> check_statement(const sql::select_statement& statement, const state
     if (options.definition.format == data::stream_format::debezium)
         return refuse(statement.at,
                       "format = \"debezium\" is not supported in a stateful transform");
-    if (const auto* call = traits.changing_call)
+    if (const auto* call = traits.changing_call) {
+        const auto& name = call->names.back();
         return refuse(
             call->at,
-            call->names.back() +
-                "() is not supported here in a stateful transform; only the clock "
-                "may change, in a comparison such as created_at > now() - interval '30 days'");
+            name + (sql::is_clock_function(name)
+                        ? " is supported in a stateful transform only where it is compared with a "
+                          "column, as in created_at > now() - interval '30 days'"
+                        : "() is not supported in a stateful transform, because its value would "
+                          "change without the input"));
+    }
     return {};
 }
 
@@ -258,6 +262,12 @@ data::made_stream make_transform_with_cache(const data::stream_definition& defin
         return streams::make_sql_transform(definition);
     return make_view({.options = {.definition = definition, .cache_bytes = cache_bytes},
                       .statements = std::move(*parsed)});
+}
+
+bool follows_clock(const std::string& sql) {
+    const auto parsed = sql::parse(sql);
+    return parsed && std::ranges::any_of(
+                         *parsed, [](const auto& each) { return traits_of(each).follows_clock; });
 }
 
 bool needs_operators(const sql::select_statement& query) {

@@ -22,6 +22,8 @@ struct query_output {
     std::int64_t now_us = 0;                                              // for now()
 };
 
+// Whether the SQL compares rows with now() or its relatives.
+bool follows_clock(const std::string& sql);
 // Whether sql::query cannot run it: it joins, ranks, has windows or groups within a subquery.
 bool needs_operators(const sql::select_statement& query);
 

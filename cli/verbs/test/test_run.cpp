@@ -83,9 +83,10 @@ class case_run {
                 added.sql = std::move(*transforms::views::make_transform(each.stream));
         }
         if (test.tables) tables_ = *test.tables;
-        const auto clock_us = test.now ? now_ms * 1000 : distant_time_us;
         for (const auto* each : writers_first(of)) {
             if (!each->is_stateful) continue;
+            const bool has_clock = test.now || transforms::views::follows_clock(each->stream.sql);
+            const auto clock_us = has_clock ? now_ms * 1000 : distant_time_us;
             // One that is not tested still shows whether its result is a table.
             if (is_tested(*each) || !test.tables)
                 views_.emplace_back(each, std::make_unique<test_view>(*each, memory_, clock_us));

@@ -57,6 +57,15 @@ bool is_only_assumed(std::span<const from_table> tables, std::string_view name) 
     return best == column_match::assumed;
 }
 
+// In the topic shop.event, event.id is the table's column. If the table has none, but has a JSON
+// column event, it is a member of that.
+bool names_own_member(const from_table& table, std::span<const std::string> names) {
+    const auto own = std::ranges::find(table.columns, names[0], &table_column::name);
+    if (table.alias == names[0] || own == table.columns.end()) return false;
+    return (own->value.type.is_dynamic() || own->value.type == type{type_id::jsonb}) &&
+           std::ranges::count(table.columns, names[1], &table_column::name) == 0;
+}
+
 result<found_column> found_value(result<expression> value, bool is_outer = false) {
     if (!value) return std::unexpected(value.error());
     return found_column{.value = std::move(*value), .is_outer = is_outer};
@@ -126,7 +135,7 @@ std::optional<std::vector<table_column>> from_scope::star_columns(const syntax_n
     tables_view tables = tables_;
     if (of.names.size() == 2) {
         const auto* table = qualifier_named(of.names.front());
-        if (table == nullptr) return std::nullopt;
+        if (table == nullptr || names_own_member(*table, of.names)) return std::nullopt;
         if (table->kind == table_kind::value) {
             const auto is = table->columns.front().value.type;
             if (is.is_dynamic() || is == type{type_id::jsonb}) return std::nullopt;
@@ -289,6 +298,7 @@ result<found_column> from_scope::find_name(names_view names, int at, bool prefer
         return out;
     }
     const auto* table = names.size() > 1 ? qualifier_named(name) : table_named(name);
+    if (table != nullptr && names.size() > 1 && names_own_member(*table, names)) table = nullptr;
     if (table != nullptr && names.size() > 1) return find_qualified(*table, names, at);
     if (table != nullptr && is_only_assumed(tables_, name) && !is_only_assumed({table, 1}, name))
         return find_table_row(*table, at);

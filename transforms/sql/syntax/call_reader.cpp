@@ -96,9 +96,9 @@ std::vector<syntax_node> tree_reader::window_keys(const parse_tree& of, const st
         copied_nodes_ += found->size;
         if (copied_nodes_ > copied_nodes_max) refused(at, "the named windows are too large");
         if (!wrong_ && reaches(found->height)) out = found->keys;
-        if (!out.empty() && out.back().kind == node_kind::frame && (has_frame || !order.is_null()))
-            refused(at,
-                    fmt::format("cannot copy window \"{}\" because it has a frame clause", base));
+        // Postgres refuses to extend a window that has a frame. Here, that drops the frame.
+        const bool is_extended = has_frame || !order.is_null();
+        if (is_extended && !out.empty() && out.back().kind == node_kind::frame) out.pop_back();
         const bool is_ordered = !out.empty() && out.back().kind == node_kind::sort_key;
         if (!partition.is_null() || (is_ordered && !order.is_null()))
             refused(at, fmt::format("cannot override {} BY clause of window \"{}\"",

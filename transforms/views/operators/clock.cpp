@@ -17,24 +17,29 @@ class clock_operator final : public row_operator {
           rows_(prefix_ + 'r'),
           limit_(in_.store.get(prefix_ + 'l').value_or(null_form)) {}
 
-    const datum* failed_input(std::size_t) const override {
-        return is_failed(in_.doubt) ? &in_.doubt : in_.first_failed(node_.group);
-    }
+    const datum* failed_input(std::size_t) const override { return nullptr; }
 
     void start() override { store_limit(present_limit()); }
 
     void push(std::int64_t weight, std::size_t) override {
+        // The error becomes the result, whose reader may not need it.
+        if (const auto* failed = in_.first_failed(node_.group)) [[unlikely]] {
+            in_.row[node_.into] = *failed;
+            return emit(weight);
+        }
         key_ = rows_;
         in_.append_key(node_.group, key_);
         const auto row_at = key_.size();
         in_.append_row(stored_, key_);
+        in_.append_doubt(key_);
         const counted_row row{key_, row_at, weight};
         add_counted(in_.store, row, in_.is_damaged);
         in_.row[node_.into] = compared(row, limit_);
         emit(weight);
     }
 
-    void close(std::int64_t) override {
+    // Also before an event is looked up in these rows.
+    void flush() override {
         auto limit = present_limit();
         if (limit == limit_) return;
         const bool has_null = limit == null_form || limit_ == null_form;
@@ -49,6 +54,7 @@ class clock_operator final : public row_operator {
                 continue;
             has_changed = true;
             const data::arena::scope temporary(in_.memory);
+            const saved_doubt saved(in_);
             in_.read_row(stored_, row.row());
             for (std::size_t index = 0; index < 2; ++index) {
                 in_.row[node_.into] = results[index];
@@ -63,8 +69,9 @@ class clock_operator final : public row_operator {
     static constexpr std::string_view null_form = "\xff";
 
     std::string present_limit() {
+        if (!in_.now_us) return limit_;
         const data::arena::scope temporary(in_.memory);
-        const auto value = limit_value_.run({}, {.memory = in_.memory, .now_us = in_.now_us});
+        const auto value = limit_value_.run({}, {.memory = in_.memory, .now_us = *in_.now_us});
         if (!value) {
             in_.clock_error = value.error();
             return limit_;

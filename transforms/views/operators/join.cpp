@@ -27,6 +27,8 @@ class join_operator : public row_operator {
     const datum* failed_input(std::size_t side) const override {
         const auto& keys = join_.keys[side];
         if (join_.kind == join_kind::full && is_failed(in_.doubt)) return &in_.doubt;
+        if (side == 0 && join_.kind == join_kind::mark && join_.method != join_method::interval)
+            return nullptr;
         if (side == 0 || join_.kind == join_kind::full || join_.method == join_method::interval)
             return in_.first_failed(keys);
         return !keys.empty() && is_failed(in_.row[keys.front()]) ? &in_.row[keys.front()] : nullptr;
@@ -92,6 +94,15 @@ class join_operator : public row_operator {
             emit_alone(side, weight);
     }
 
+    // A key that has failed becomes the mark, whose reader may not need it.
+    void emit_keyless(std::size_t side, std::int64_t weight) {
+        const auto* failed = side == 0 ? in_.first_failed(join_.keys[0]) : nullptr;
+        if (failed == nullptr || join_.kind != join_kind::mark)
+            return emit_tracked(side, weight, false);
+        in_.row[node_.into] = *failed;
+        emit(weight);
+    }
+
     const join_plan& join_;
     range_scan others_;
     std::string own_;
@@ -141,7 +152,7 @@ class stored_join final : public table_join {
 
     void push(std::int64_t weight, std::size_t side) override {
         if (take_doubtful(weight, side)) return;
-        if (in_.has_null(join_.keys[side])) return emit_tracked(side, weight, false);
+        if (in_.has_null(join_.keys[side])) return emit_keyless(side, weight);
         if (is_summed_[side]) weight = waiting_[side].absorb(weight);
         if (weight == 0) return;
         const auto matches_before = in_.matches_read;
@@ -255,7 +266,7 @@ class lookup_join final : public table_join {
 
     void push(std::int64_t weight, std::size_t side) override {
         if (take_doubtful(weight, side)) return;
-        if (in_.has_null(join_.keys[side])) return emit_tracked(side, weight, false);
+        if (in_.has_null(join_.keys[side])) return emit_keyless(side, weight);
         own_ = prefix_;
         meet_doubtful(weight, side);
         complete_keys(side);

@@ -53,7 +53,7 @@ struct run_context {
     bool is_damaged = false;          // the store contradicts itself
     bool has_outgrown_plan = false;   // see expand_plan::needs_one_row
     std::int64_t query_time_us = 0;
-    std::int64_t now_us = 0;  // for comparisons with the clock
+    std::optional<std::int64_t> now_us;  // for comparisons with the clock
     std::optional<sql::problem> clock_error;
 
     event_report event;

@@ -72,7 +72,7 @@ bool reads_now(const expression& value) {
 }
 
 void plan_clock_tests(plan& in, plan_node*& place, expression& value, bool is_join_condition) {
-    if (!reads_now(value)) return;
+    if (!reads_now(value) || !in.check_size(value.at)) return;
     auto test = clock_test_of(in, value);
     if (!test || !convert_alike(in, test->sides)) {
         for (auto& each : value.arguments)

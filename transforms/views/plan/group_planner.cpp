@@ -98,9 +98,15 @@ group_planner::group_planner(select_tree& tree, const sql::select_statement& sel
         rows_ = &sets_->inputs.front();
     }
     tree.move_values(rows_);
-    tree.is_grouped = [this](slot each) {
-        return contains(node_.group, each) || allows_ungrouped(tree_.all.read(each));
-    };
+    tree.grouped_slot = [this](slot each) { return grouped_slot(each); };
+}
+
+slot group_planner::grouped_slot(slot wanted) {
+    if (contains(node_.group, wanted) || allows_ungrouped(tree_.all.read(wanted))) return wanted;
+    if (sets_ == nullptr) return no_slot;
+    const auto& keys = std::get<grouping_plan>(sets_->details).keys;
+    const auto copy = std::ranges::find(keys, wanted, &grouping_plan::copied_key::from);
+    return copy == keys.end() ? no_slot : copy->into;
 }
 
 result<slot> group_planner::add_written_key(const sql::syntax_node& item) {
@@ -126,6 +132,14 @@ result<void> group_planner::add_sets() {
     if (!sets) return std::unexpected(sets.error());
     auto& grouping = std::get<grouping_plan>(sets_->details);
     grouping.is_empty.resize(sets->size());
+    for (const auto* each : sets->front()) {
+        const auto has_it = [each](const written_set& set) {
+            return std::ranges::any_of(set,
+                                       [each](auto* other) { return sql::is_same(*each, *other); });
+        };
+        if (!std::ranges::all_of(*sets, has_it)) continue;
+        if (auto added = add_written_key(*each); !added) return std::unexpected(added.error());
+    }
     is_in_set_ = true;
     std::map<const sql::syntax_node*, slot> known;
     std::vector<std::int64_t> numbers;

@@ -30,6 +30,7 @@ class group_planner final : public sql::group_binder {
     std::optional<result<expression>> replaced(const sql::syntax_node& of) override;
     result<slot> add_written_key(const sql::syntax_node& item);
     result<void> add_sets();
+    slot grouped_slot(slot wanted);
     result<expression> bind_grouping(const sql::syntax_node& call);
     slot add_set_number(std::vector<std::int64_t> values);
     bool is_grouped_by_key(const plan_node& scan) const;

@@ -22,14 +22,14 @@ bool has_one_row_at_most(const plan_node& node) {
     return std::ranges::all_of(node.inputs, [](auto* each) { return has_one_row_at_most(*each); });
 }
 
-// `has` says whether the first side provides a slot.
-bool equates_sides(const plan& in, const expression& condition, auto has, const plan_node& second) {
+// The two functions say whether a side provides a slot.
+bool equates_sides(const expression& condition, auto has_first, auto has_second) {
     if (comparison_of(condition) != "=") return false;
     for (std::size_t side = 0; side < 2; ++side) {
         const auto one = slots_read(condition.arguments[side]);
-        const auto& two = condition.arguments[1 - side];
-        if (!one.empty() && !slots_read(two).empty() && std::ranges::all_of(one, has) &&
-            in.provides(second, two))
+        const auto two = slots_read(condition.arguments[1 - side]);
+        if (!one.empty() && !two.empty() && std::ranges::all_of(one, has_first) &&
+            std::ranges::all_of(two, has_second))
             return true;
     }
     return false;
@@ -37,9 +37,11 @@ bool equates_sides(const plan& in, const expression& condition, auto has, const 
 
 bool lacks_equality(const plan& in, const plan_node& node) {
     if (node.kind != plan_kind::join) return false;
-    const auto has = [&](slot each) { return in.provides(*node.inputs[0], each); };
+    const auto provider = [&](std::size_t side) {
+        return [&, side](slot each) { return in.provides(*node.inputs[side], each); };
+    };
     const auto equates = [&](const expression& each) {
-        return equates_sides(in, each, has, *node.inputs[1]);
+        return equates_sides(each, provider(0), provider(1));
     };
     return std::ranges::none_of(node.conditions, equates) &&
            !has_one_row_at_most(*node.inputs[0]) && !has_one_row_at_most(*node.inputs[1]);
@@ -78,6 +80,12 @@ expressions common_terms(const expressions& conditions) {
     return out;
 }
 
+void add_common_terms(plan& in, plan_node& node) {
+    if (!lacks_equality(in, node)) return;
+    for (auto& each : common_terms(node.conditions))
+        add_join_condition(in, node, std::move(each));
+}
+
 bool is_free_join(const plan_node& of) {
     return of.kind == plan_kind::join && of.join.kind == join_kind::inner && !of.join.is_correlated;
 }
@@ -97,26 +105,28 @@ bool has_cross_join(const plan& in, const plan_node& node) {
             (lacks_equality(in, node) || has_cross_join(in, *node.inputs[1])));
 }
 
+struct join_step {
+    plan_node* node;
+    plan_node* item = nullptr;                // of a free join, its right side
+    std::vector<plan_node*> extensions = {};  // steps that read only that item
+};
+
 // A tree of joins as its first item and the steps that follow it.
 class join_chain {
   public:
-    struct step {
-        plan_node* node;
-        plan_node* item;  // of a free join, its right side; otherwise null
-    };
-
-    join_chain(const plan& in, plan_node& top) : all_(in), first(flatten(top)) {
-        std::ranges::move(common_terms(conditions), std::back_inserter(conditions));
+    join_chain(const plan& in, plan_node& top) : all_(in) {
+        first_ = flatten(top);
+        std::ranges::move(common_terms(conditions_), std::back_inserter(conditions_));
     }
 
     // Keeps the written order as far as possible. False if a cross join remains.
     bool sort() {
         bool is_connected = true;
-        for (auto next = steps.begin(); next != steps.end(); ++next) {
-            const std::span done(steps.begin(), next);
-            auto ready =
-                std::find_if(next, steps.end(), [&](auto each) { return is_ready(each, done); });
-            if (ready == steps.end()) {
+        for (auto next = steps_.begin(); next != steps_.end(); ++next) {
+            const std::span done(steps_.begin(), next);
+            auto ready = std::find_if(next, steps_.end(),
+                                      [&](const auto& each) { return is_ready(each, done); });
+            if (ready == steps_.end()) {
                 ready = next;
                 is_connected &= next->item != nullptr && has_one_row_at_most(*next->item);
             }
@@ -125,80 +135,97 @@ class join_chain {
         return is_connected;
     }
 
-  private:
-    const plan& all_;
-
-  public:
-    std::vector<step> steps;
-    expressions conditions;  // of the free joins
-    plan_node* first;
+    void rebuild(plan& in, plan_node*& place) {
+        const auto stack = [&](plan_node*& top, plan_node* node) {
+            node->inputs[0] = std::exchange(top, node);
+            if (node->inputs.size() > 1) order_joins(in, node->inputs[1]);
+            add_common_terms(in, *node);
+        };
+        place = first_;
+        order_joins(in, place);
+        for (const auto& [node, item, extensions] : steps_) {
+            if (item != nullptr) {
+                node->inputs[1] = item;
+                node->conditions.clear();
+            }
+            stack(place, node);
+            for (auto* each : extensions)
+                stack(node->inputs[1], each);
+        }
+        for (auto& each : conditions_)
+            add_condition(in, place, std::move(each));
+    }
 
   private:
     plan_node* flatten(plan_node& node) {
         if (!is_row_step(node)) return &node;
         auto* out = flatten(*node.inputs[0]);
-        const auto index = steps.size();
-        steps.push_back({&node, nullptr});
-        if (!is_free_join(node)) return out;
-        std::ranges::copy(node.conditions, std::back_inserter(conditions));
+        if (!is_free_join(node)) {
+            add_dependent(node);
+            return out;
+        }
+        std::ranges::copy(node.conditions, std::back_inserter(conditions_));
+        const auto index = steps_.size();
+        steps_.push_back({&node});
         auto* item = node.inputs[1];
         if (has_cross_join(all_, *item)) item = flatten(*item);
-        steps[index].item = item;
+        steps_[index].item = item;
         return out;
     }
 
-    bool adds(const step& of, slot wanted) const {
-        const auto* right = of.item != nullptr           ? of.item
-                            : of.node->inputs.size() > 1 ? of.node->inputs[1]
-                                                         : nullptr;
-        return all_.places[wanted].origin == of.node ||
-               (right != nullptr && all_.provides(*right, wanted));
+    // An equality may read what the node adds to an item, as in b, unnest(b.ids) i WHERE i = a.id.
+    void add_dependent(plan_node& node) {
+        const auto needed = needs_of(node);
+        const auto owner = std::ranges::find_if(steps_, [&](const join_step& each) {
+            return each.item != nullptr && !needed.empty() &&
+                   std::ranges::all_of(needed, [&](slot wanted) { return adds(each, wanted); });
+        });
+        if (owner == steps_.end()) return steps_.push_back({&node});
+        owner->extensions.push_back(&node);
     }
 
-    bool is_ready(const step& next, std::span<const step> done) const {
+    bool adds(const plan_node& node, slot wanted) const {
+        return all_.places[wanted].origin == &node ||
+               (node.inputs.size() > 1 && all_.provides(*node.inputs[1], wanted));
+    }
+
+    bool adds(const join_step& step, slot wanted) const {
+        if (step.item == nullptr) return adds(*step.node, wanted);
+        return all_.provides(*step.item, wanted) ||
+               std::ranges::any_of(step.extensions,
+                                   [&](auto* each) { return adds(*each, wanted); });
+    }
+
+    slots needs_of(const plan_node& node) const {
+        auto out = slots_read(node);
+        std::erase_if(out, [&](slot each) { return adds(node, each); });
+        return out;
+    }
+
+    bool is_ready(const join_step& next, std::span<const join_step> done) const {
         const auto has = [&](slot wanted) {
-            return all_.provides(*first, wanted) ||
-                   std::ranges::any_of(done, [&](const step& each) { return adds(each, wanted); });
+            return all_.provides(*first_, wanted) ||
+                   std::ranges::any_of(done, [&](const auto& each) { return adds(each, wanted); });
         };
-        if (next.item == nullptr)
-            return std::ranges::all_of(slots_read(*next.node),
-                                       [&](slot each) { return adds(next, each) || has(each); });
-        return std::ranges::any_of(conditions, [&](const expression& each) {
-            return equates_sides(all_, each, has, *next.item);
+        if (next.item == nullptr) return std::ranges::all_of(needs_of(*next.node), has);
+        return std::ranges::any_of(conditions_, [&](const expression& each) {
+            return equates_sides(each, has, [&](slot wanted) { return adds(next, wanted); });
         });
     }
+
+    const plan& all_;
+    plan_node* first_ = nullptr;
+    std::vector<join_step> steps_;
+    expressions conditions_;  // of the free joins
 };
-
-void reorder(plan& in, plan_node*& place) {
-    join_chain chain(in, *place);
-    chain.sort();
-    place = chain.first;
-    order_joins(in, place);
-    for (auto [node, item] : chain.steps) {
-        node->inputs[0] = std::exchange(place, node);
-        if (item != nullptr) {
-            node->inputs[1] = item;
-            node->conditions.clear();
-        }
-        if (node->inputs.size() > 1) order_joins(in, node->inputs[1]);
-    }
-    for (auto& each : chain.conditions)
-        add_condition(in, place, std::move(each));
-}
-
-void add_common_terms(plan& in, plan_node& node) {
-    if (!lacks_equality(in, node)) return;
-    for (auto& each : common_terms(node.conditions))
-        add_join_condition(in, node, std::move(each));
-}
 
 }  // namespace
 
 void order_joins(plan& in, plan_node*& place) {
     if (is_free_join(*place) && has_cross_join(in, *place)) {
-        reorder(in, place);
-        for (auto* each = place; is_row_step(*each); each = each->inputs[0])
-            add_common_terms(in, *each);
+        join_chain chain(in, *place);
+        chain.sort();
+        chain.rebuild(in, place);
         return;
     }
     add_common_terms(in, *place);

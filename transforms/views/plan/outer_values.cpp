@@ -5,7 +5,6 @@
 #include <algorithm>
 
 namespace weir::transforms::views {
-namespace {
 
 bool replace_slots(expression& value, const std::function<slot(slot)>& replacement) {
     if (value.kind == sql::expression_kind::column) value.index = replacement(value.index);
@@ -15,8 +14,6 @@ bool replace_slots(expression& value, const std::function<slot(slot)>& replaceme
     return std::ranges::all_of(std::span(value.arguments).first(count),
                                [&](expression& each) { return replace_slots(each, replacement); });
 }
-
-}  // namespace
 
 bool outer_values::is_outer(slot wanted) const {
     const auto is_origin = [&](const plan_node& each) {

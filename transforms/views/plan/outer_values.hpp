@@ -34,6 +34,8 @@ class outer_values {
     plan_node* leaf_ = nullptr;
 };
 
+// False if a compiled part reads a slot that would be replaced.
+bool replace_slots(expression& value, const std::function<slot(slot)>& replacement);
 std::unexpected<sql::problem> refuse_correlation(int at, std::string_view where);
 
 }  // namespace weir::transforms::views

@@ -1,5 +1,7 @@
 #include "transforms/views/plan/plan.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "transforms/sql/functions/resolution.hpp"
@@ -126,6 +128,13 @@ bool plan::depends_on(slot value, const slots& wanted) const {
         }
     }
     return false;
+}
+
+// Each node is a level of recursion at run time.
+result<void> plan::check_size(int at) const {
+    constexpr std::size_t nodes_max = 1000;
+    if (nodes.size() <= nodes_max) return {};
+    return refuse(at, fmt::format("the transform has more than {} operators; split it", nodes_max));
 }
 
 bool plan::has_empty_input() const {

@@ -343,6 +343,8 @@ struct plan_options {
     std::optional<std::size_t> cache_bytes = {};  // of each operator, instead of its share
     // Expands a function in the select list right after WHERE, as release 96351ac did.
     bool expands_early = false;
+    // Removing duplicates before a window leaves a stream. Only SQL that needs it gets it.
+    bool keeps_first_events = false;
 };
 
 class plan {
@@ -365,6 +367,7 @@ class plan {
     // Whether the slot is one of `wanted`, or is computed from one.
     bool depends_on(slot value, const slots& wanted) const;
     bool has_empty_input() const;
+    result<void> check_size(int at) const;
 
     const plan_options options;
     std::vector<input_use> inputs;

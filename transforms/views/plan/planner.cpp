@@ -96,10 +96,8 @@ void append_layout(const plan& in, const plan_node& node, std::string& to) {
     to += ')';
 }
 
-}  // namespace
-
 // An input without records has no rows, so any kind that gives a valid plan will do.
-result<std::unique_ptr<plan>> make_plan(std::span<const sql::select_statement> statements,
+result<std::unique_ptr<plan>> try_kinds(std::span<const sql::select_statement> statements,
                                         plan_options options, std::span<const input_shape> shapes) {
     std::optional<sql::problem> first;
     for (const auto each : {assumption::stream_if_timed, assumption::table, assumption::stream}) {
@@ -111,6 +109,16 @@ result<std::unique_ptr<plan>> make_plan(std::span<const sql::select_statement> s
         if (!out->has_empty_input()) break;
     }
     return std::unexpected(*first);
+}
+
+}  // namespace
+
+result<std::unique_ptr<plan>> make_plan(std::span<const sql::select_statement> statements,
+                                        plan_options options, std::span<const input_shape> shapes) {
+    auto out = try_kinds(statements, options, shapes);
+    if (out || options.is_query || !options.definition.emits_once) return out;
+    options.keeps_first_events = true;
+    return try_kinds(statements, std::move(options), shapes);
 }
 
 std::string layout_text(const plan& of) {

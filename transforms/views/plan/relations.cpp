@@ -368,7 +368,7 @@ result<void> derive_relation(plan& in, plan_node*& place) {
     auto& node = *place;
     if (node.kind == plan_kind::join) return derive_join(in, place);
     const bool is_window = node.kind == plan_kind::window || node.kind == plan_kind::session;
-    if (is_window && in.options.definition.emits_once && !in.options.is_query)
+    if (is_window && in.options.keeps_first_events)
         mark_deduplication(in, node, in.read(node.window.time));
     if (is_window) assume_streams(in, node, in.read(node.window.time));
     if (node.kind == plan_kind::union_all && reads_known_stream(in, node))

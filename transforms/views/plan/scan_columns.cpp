@@ -69,11 +69,10 @@ result<sql::from_table> bind_scan(plan& into, plan_node& scan, const std::string
     const auto& shape = into.inputs[scan.scan.input].shape;
     const auto& schema = shape.schema;
     const auto last_part = topic.substr(topic.rfind('.') + 1);
-    const bool is_column =
-        schema ? std::ranges::count(schema->columns, last_part, &data::typed_column::name) > 0
-               : source->match(last_part) >= sql::column_match::known;
     // In an untyped event, the name may be a member that the first one lacks.
-    if (!is_column && (schema || shape.kind != input_kind::stream)) out.short_alias = last_part;
+    if (schema ||
+        (shape.kind != input_kind::stream && source->match(last_part) < sql::column_match::known))
+        out.short_alias = last_part;
     if (!schema) {
         out.columns.push_back({.kind = sql::column_kind::members,
                                .value = into.read(scan_slot(scan, std::string(sql::all_columns))),

@@ -17,9 +17,6 @@ namespace {
 
 using sql::syntax_node;
 
-// Each is a level of recursion at run time.
-constexpr std::size_t plan_nodes_max = 1000;
-
 bool is_over_call(const syntax_node& of) {
     return of.is_over;
 }
@@ -207,8 +204,13 @@ class select_planner {
 
     result<void> plan_window_functions() {
         auto found = calls(is_over_call);
+        constexpr std::size_t calls_max = 1000;
+        if (found.size() > calls_max)
+            return refuse(found.back()->at,
+                          fmt::format("a select can have at most {} calls with OVER", calls_max));
         over_planner functions(tree_, binder());
         while (!found.empty()) {
+            if (auto fits = all_.check_size(found.front()->at); !fits) return fits;
             auto value = functions.add(*found.front());
             if (!value) return std::unexpected(value.error());
             std::vector<syntax_node*> same;
@@ -343,9 +345,7 @@ result<planned_select> plan_select(plan& into, sql::select_statement select, sql
     if (sql::stack_room_bytes() == 0) return refuse(select.at, sql::too_deep);
     if (auto fits = into.state.grow(select.size, select.at); !fits)
         return std::unexpected(fits.error());
-    if (into.nodes.size() > plan_nodes_max)
-        return refuse(select.at, fmt::format("the transform has more than {} operators; split it",
-                                             plan_nodes_max));
+    if (auto fits = into.check_size(select.at); !fits) return std::unexpected(fits.error());
     return std::make_unique<select_planner>(into, std::move(select), outer)->run(use);
 }
 

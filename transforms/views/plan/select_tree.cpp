@@ -48,11 +48,11 @@ result<void> select_tree::check_value(const expression& value, const plan_node& 
         return refuse(value.at,
                       "'now' and 'today' are not supported in a stateful transform; compare with "
                       "now() or current_date");
-    if (reads_now(value))
-        return refuse(value.at,
-                      "in a stateful transform, the clock must stand alone on one side of a "
-                      "comparison, as in created_at > now() - interval '30 days'");
-    return {};
+    if (!reads_now(value)) return {};
+    if (auto fits = all.check_size(value.at); !fits) return fits;
+    return refuse(value.at,
+                  "in a stateful transform, the clock must stand alone on one side of a "
+                  "comparison, as in created_at > now() - interval '30 days'");
 }
 
 result<void> select_tree::add_condition(expression condition) {
@@ -72,13 +72,15 @@ result<void> select_tree::add_join_condition(plan_node& join, expression conditi
 
 result<void> select_tree::adopt(expression& value) {
     if (!outer.take(value)) return refuse_correlation(value.at, "in this nested subquery");
-    for (const auto each : is_grouped&& target == &root ? slots_read(value) : slots()) {
-        if (is_grouped(each)) continue;
+    if (!grouped_slot || target != &root) return {};
+    for (const auto each : slots_read(value)) {
+        if (grouped_slot(each) != no_slot) continue;
         return refuse(value.at,
                       fmt::format("subquery uses ungrouped column \"{}\" from outer query",
                                   all.places[each].name));
     }
-    return {};
+    if (replace_slots(value, grouped_slot)) return {};
+    return refuse_correlation(value.at, "in this nested subquery");
 }
 
 bool select_tree::take_outer(expression& value) {

@@ -47,8 +47,8 @@ class select_tree final : public sql::topic_subqueries {
     // If the join of this subquery can test them: the conditions that read enclosing selects.
     std::vector<expression>* correlated = nullptr;
     bool keeps_outer = false;  // they get no parameters, as while such a condition is bound
-    // With GROUP BY: whether a subquery above the aggregate may read the slot.
-    std::function<bool(slot)> is_grouped;
+    // With GROUP BY: what a subquery above the aggregate reads for a slot; no_slot if it may not.
+    std::function<slot(slot)> grouped_slot;
 
   private:
     struct computed_value {

@@ -87,8 +87,9 @@ class traits_search {
             for (const auto& each : sql::functions_named(of.names.back())) {
                 if (each.name == "parse_syslog") {
                     found.dated_call = &of;
-                } else if (!each.is_immutable && each.count == of.arguments.size() &&
-                           !may_follow_clock(each.name)) {
+                } else if (may_follow_clock(each.name)) {
+                    found.follows_clock = true;
+                } else if (!each.is_immutable && each.count == of.arguments.size()) {
                     found.changing_call = &of;
                 }
             }

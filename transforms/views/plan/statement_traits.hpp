@@ -11,6 +11,7 @@ struct statement_traits {
     bool needs_operators = false;                   // sql::query cannot run it
     bool has_window = false;
     bool is_stateful = false;
+    bool follows_clock = false;
     // A call that would give another value when its row is removed, such as now() outside of a
     // comparison.
     const sql::syntax_node* changing_call = nullptr;

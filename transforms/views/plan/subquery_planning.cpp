@@ -101,8 +101,7 @@ result<void> plan_condition(select_tree& tree, const sql::syntax_node& condition
     const bool is_negated = condition.kind == node_kind::logic_not;
     const auto& test = is_negated ? condition.arguments.front() : condition;
     const bool is_in = !is_negated && test.kind == node_kind::any_of &&
-                       is_topic_subquery(test.arguments[1], node_kind::array_select) &&
-                       !compares_with_extreme(test);
+                       is_topic_subquery(test.arguments[1], node_kind::array_select);
     if (is_in || is_topic_subquery(test, node_kind::exists))
         return plan_semi_join(tree, test, is_negated ? join_kind::anti : join_kind::semi, with);
     note_equality(tree.all, condition);

@@ -21,6 +21,13 @@ const char* negated_sign(std::string_view sign) {
     return found == std::end(signs) ? nullptr : signs[std::end(signs) - found - 1];
 }
 
+// Whether ANY or ALL depends only on the least and the greatest value of its subquery.
+bool compares_with_extreme(const syntax_node& of) {
+    const std::string_view equal = of.kind == node_kind::all_of ? "<>" : "=";
+    return sql::is_comparison(of.text) && of.text != equal &&
+           of.arguments.front().kind != node_kind::row;
+}
+
 class subquery_test {
   public:
     // ALL is NOT ANY with the opposite comparison.
@@ -32,13 +39,21 @@ class subquery_test {
         if (opposite != nullptr) sign_ = opposite;
     }
 
-    result<void> bind_left(sql::binder& with) {
+    // `is_reused`: the items get slots, so that nested tests do not multiply their expressions.
+    result<void> bind_left(sql::binder& with, bool is_reused) {
         if (of_.kind == node_kind::exists) return {};
         const auto& written = of_.arguments.front();
         is_row_ = written.kind == node_kind::row;
+        if (is_row_ && written.arguments.empty())
+            return refuse(written.at, "cannot compare rows of zero length");
         for (const auto& each : is_row_ ? std::span(written.arguments) : std::span(&written, 1)) {
             auto value = with.bind(each);
             if (!value) return std::unexpected(value.error());
+            if (is_reused && !value->arguments.empty()) {
+                const auto place = tree_.slot_of(*value);
+                if (!place) return std::unexpected(place.error());
+                value = tree_.read_like(*place, *value);
+            }
             left_.push_back(tree_.refer_to(std::move(*value)));
         }
         return {};
@@ -217,16 +232,10 @@ class subquery_test {
 
 }  // namespace
 
-bool compares_with_extreme(const syntax_node& of) {
-    const std::string_view equal = of.kind == node_kind::all_of ? "<>" : "=";
-    return sql::is_comparison(of.text) && of.text != equal &&
-           of.arguments.front().kind != node_kind::row;
-}
-
 result<void> plan_semi_join(select_tree& tree, const syntax_node& of, join_kind kind,
                             sql::binder& with) {
     subquery_test test(tree, of);
-    if (auto bound = test.bind_left(with); !bound) return bound;
+    if (auto bound = test.bind_left(with, false); !bound) return bound;
     auto inner = test.plan_rows(&with == &tree.plain ? select_use::existence : select_use::whole);
     if (!inner) return std::unexpected(inner.error());
     auto condition = test.comparison(*inner);
@@ -252,7 +261,7 @@ result<expression> plan_exists(select_tree& tree, const syntax_node& of) {
 
 result<expression> plan_quantified(select_tree& tree, const syntax_node& of, sql::binder& with) {
     subquery_test test(tree, of);
-    if (auto bound = test.bind_left(with); !bound) return std::unexpected(bound.error());
+    if (auto bound = test.bind_left(with, true); !bound) return std::unexpected(bound.error());
     auto out = test.any();
     if (!out || of.kind == node_kind::any_of) return out;
     return test.bind_over(node_kind::logic_not, {tree.refer_to(std::move(*out))});

@@ -5,8 +5,6 @@
 
 namespace weir::transforms::views {
 
-// Whether ANY or ALL depends only on the least and the greatest value of its subquery.
-bool compares_with_extreme(const sql::syntax_node& of);
 // EXISTS or ANY as a condition of the root, where null is as good as false.
 result<void> plan_semi_join(select_tree& tree, const sql::syntax_node& of, join_kind kind,
                             sql::binder& with);

@@ -102,6 +102,24 @@ TEST(subqueries, any_other_correlation_makes_events_a_table) {
                 ElementsAre(first[0].substr(0, first[0].find(' ')) + " {'x':9,'n':2}"));
 }
 
+TEST(subqueries, any_with_an_inequality_is_a_join_of_events) {
+    view_rig view({.sql = "SELECT s.x FROM s WHERE s.x < ANY (SELECT b.x FROM b WHERE b.k = s.k)"});
+    EXPECT_THAT(view.put("s", "a", "{'k':1,'x':1}"), IsEmpty());
+    EXPECT_THAT(view.put("b", "", "{'k':1,'x':2}"), ElementsAre("a {'x':1}"));
+}
+
+TEST(subqueries, a_guard_protects_the_left_side_and_a_comparison_with_the_clock) {
+    for (const auto* test :
+         {"2 / x::int IN (SELECT b.x::int FROM t b)", "to_timestamp(2 / x::int) > now()"}) {
+        view_rig view({.sql = fmt::format("SELECT count(*) FILTER (WHERE x = 0 OR {0}) AS a, "
+                                          "count(CASE WHEN x <> 0 THEN {0} END) AS b FROM t",
+                                          test)});
+        add_row(view, 1, 0);
+        EXPECT_THAT(view.step(), ElementsAre("{} {'a':1,'b':0}")) << test;
+        EXPECT_THAT(view.put("t", "{'id':1}", ""), ElementsAre("{} {'a':0,'b':0}")) << test;
+    }
+}
+
 // Consumers store these keys, so they must not change.
 TEST(made_up_keys, follow_a_key_that_is_not_selected) {
     view_rig view({.sql = "SELECT sum(x) AS s FROM t GROUP BY id"});
@@ -151,6 +169,28 @@ TEST(clock, a_plain_filter_follows_it_if_the_transform_is_stateful) {
     EXPECT_THAT(view.step(), ElementsAre("{'id':1} {'id':1}"));
     view.now_us = 1005 * second;
     EXPECT_THAT(view.step(), ElementsAre("{'id':1} -"));
+}
+
+TEST(clock, an_event_finds_the_rows_of_the_present) {
+    view_rig view(
+        {.sql = "SELECT s.x FROM s JOIN t ON t.id = s.x WHERE to_timestamp(t.x) > now()"});
+    view.now_us = 1000 * second;
+    add_row(view, 1, 5000);
+    EXPECT_THAT(view.put("s", "k", "{'x':1}"), ElementsAre("k {'x':1}"));
+    view.now_us = 3000 * second;
+    view.step();
+    add_row(view, 2, 2000);
+    EXPECT_THAT(view.put("s", "k", "{'x':2}"), IsEmpty());
+}
+
+TEST(grouping_sets, a_window_in_every_set_is_a_key) {
+    view_rig view({.sql = "SELECT x, count(*) AS n FROM s, tumble(to_timestamp(t), '1 minute') "
+                          "GROUP BY GROUPING SETS ((window_end, x), (window_end))",
+                   .emits_once = true});
+    view.put("s", "", "{'t':1,'x':5}");
+    EXPECT_THAT(view.put("s", "", "{'t':70,'x':5}"),
+                UnorderedElementsAre(testing::EndsWith("{'x':5,'n':1}"),
+                                     testing::EndsWith("{'x':null,'n':1}")));
 }
 
 data::stream_definition counted_once(std::string_view rows) {

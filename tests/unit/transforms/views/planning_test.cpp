@@ -7,11 +7,12 @@ namespace {
 
 TEST(planning, refuses_by_name_and_position) {
     const std::pair<std::string, const char*> cases[] = {
-        {"SELECT count(*) AS n, ^now() AS at FROM a", "now()"},
+        {"SELECT count(*) AS n, ^now() AS at FROM a", "now is supported"},
         {"SELECT count(*) AS n FROM a WHERE x::uuid > ^gen_random_uuid()", "gen_random_uuid("},
         {"SELECT count(*) AS n FROM a WHERE at::date ^> (now() - x::interval)::date",
          "stand alone"},
-        {"SELECT count(*) AS n FROM a WHERE (SELECT at > ^now())", "now()"},
+        {"SELECT count(*) AS n FROM a WHERE (SELECT at > ^now())", "now is supported"},
+        {"SELECT id FROM a WHERE ^ROW() IN (SELECT FROM b)", "zero length"},
         {"SELECT count(*) AS n FROM ^\"a*\"", "pattern"},
         {"SELECT a.id FROM a JOIN ^b ON a.x < b.x", "equality"},
         {"SELECT a.id FROM a JOIN ^b ON a.x = a.y", "equality"},
@@ -85,6 +86,26 @@ TEST(planning, refuses_a_tree_that_doubles_with_each_query) {
     const auto made = make_transform({.sql = sql + " SELECT x FROM q40", .to = "out"});
     ASSERT_FALSE(made);
     EXPECT_THAT(made.error().front().reason, HasSubstr("operators"));
+}
+
+TEST(planning, nested_tests_and_many_functions_end_soon) {
+    std::string nested = "x = 1";
+    for (int each = 0; each < 30; ++each)
+        nested = fmt::format("({}) <> ANY (SELECT x = 1 FROM t)", nested);
+    EXPECT_TRUE(make_transform({.sql = "SELECT id, " + nested + " AS r FROM t", .to = "out"}));
+    std::string lags = "0";
+    for (int each = 0; each < 1100; ++each)
+        lags += fmt::format(", lag(x, {}) OVER (ORDER BY id)", each);
+    const auto made = make_transform({.sql = "SELECT ARRAY[" + lags + "] FROM t", .to = "out"});
+    ASSERT_FALSE(made);
+    EXPECT_THAT(made.error().front().reason, HasSubstr("at most 1000"));
+}
+
+TEST(planning, a_table_comes_before_its_column_of_the_same_name) {
+    view_rig view({.sql = "SELECT DISTINCT event.id, event.kind FROM t.event"});
+    view.types["t.event"] = {{"id", {data::encoding::int32}}, {"event", {}}};
+    EXPECT_THAT(view.put("t.event", "{'id':1}", "{'id':1,'event':{'id':77,'kind':'a'}}"),
+                ElementsAre(testing::EndsWith("{'id':1,'kind':'a'}")));
 }
 
 TEST(planning, a_join_has_the_keys_that_its_condition_does_not_determine) {
