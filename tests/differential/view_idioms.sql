@@ -50,6 +50,10 @@ SELECT k, array_agg(n::int«¦ ORDER BY id»), string_agg(s, ','«¦ ORDER BY id
 SELECT k, sum(f::real), max(t::timestamp), min(t::timestamptz::time) FROM a GROUP BY k;
 SELECT convert_to(s, 'UTF8') AS bytes, ('10.0.0.' || n % 2 * n % 2)::inet AS host, count(*) FROM a
     GROUP BY 1, 2;
+SELECT day, count(a.id) FROM generate_series(date '2026-01-31', '2026-03-30', '1 month') day
+    LEFT JOIN a ON a.d::date = day::date GROUP BY day;
+SELECT count(*), min(x) FROM a, generate_series(t::timestamptz, t::timestamptz - interval '1 hour',
+    interval '-25 minutes') x;
 -- Postgres has a result, although it runs the same divisions.
 WITH u AS (SELECT id, k, 60 / k::int AS per FROM a)
     SELECT u.id, per FROM u JOIN (SELECT DISTINCT k FROM b WHERE k > 0) x ON x.k = u.k;

@@ -69,6 +69,8 @@ def large_and_failing_queries(page, shop):
     page.click("button", "Run")
     page.find("td", "29999")
     page.find(".callout.warn", "skipped")
+    page.click("button", "Explain")
+    page.find("td", "aggregate 1")
     run_query(page, "SELECT * FROM absent")
     page.find(".callout.bad", "absent")
 

@@ -186,7 +186,7 @@ def checks_the_records(node):
 
     assert "warning" not in check("o.id, c.name", 0)
     has(check("o.id, c.nmae", 2), ":2:21:", "nmae")
-    has(check("c.name", 2), "key")
+    assert "warning" not in check("c.name", 0)  # Weir gives these rows a key.
 
 
 def shows_a_running_transform(node):

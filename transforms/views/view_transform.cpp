@@ -194,13 +194,16 @@ result<void> check_statement(const sql::select_statement& statement, const state
                       "format = \"debezium\" is not supported in a stateful transform");
     if (const auto* call = traits.changing_call) {
         const auto& name = call->names.back();
+        const auto written =
+            name.starts_with("current_") || name.starts_with("local") ? name : name + "()";
         return refuse(
             call->at,
-            name + (sql::is_clock_function(name)
-                        ? " is supported in a stateful transform only where it is compared with a "
-                          "column, as in created_at > now() - interval '30 days'"
-                        : "() is not supported in a stateful transform, because its value would "
-                          "change without the input"));
+            written +
+                (sql::is_clock_function(name)
+                     ? " is supported in a stateful transform only where it is compared with a "
+                       "column, as in created_at > now() - interval '30 days'"
+                     : " is not supported in a stateful transform, because its value would "
+                       "change without the input"));
     }
     return {};
 }

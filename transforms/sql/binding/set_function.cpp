@@ -46,6 +46,15 @@ struct loop_calls {
     }
 };
 
+// The step decides, so that untyped bounds with a number as the step stay integers.
+bool is_time_series(const set_function& set, std::span<const expression> arguments) {
+    if (set.name != "generate_series" || arguments.size() != 3) return false;
+    const auto& step = arguments.back();
+    return step.type == type{type_id::interval} ||
+           (step.is_literal_text() &&
+            step.constant.text().find_first_not_of("+- 0123456789") != std::string_view::npos);
+}
+
 result<expression> bind_cells(binder& with, const set_function& set, const syntax_node& call) {
     if (call.is_star || call.is_distinct)
         return refuse(call.at, fmt::format("{} is not an aggregate function", set.name));
@@ -53,12 +62,13 @@ result<expression> bind_cells(binder& with, const set_function& set, const synta
     if (arguments && arguments->size() == 1 && arguments->front().type.is_array &&
         (set.name == "unnest" || set.shape == set_shape::values))
         return std::move(arguments->front());
-    auto out = arguments ? with.bind_call_of(set.cells, call.at, std::move(*arguments))
+    const auto name = arguments && is_time_series(set, *arguments) ? "(time series)" : set.cells;
+    auto out = arguments ? with.bind_call_of(name, call.at, std::move(*arguments))
                          : std::unexpected(arguments.error());
     if (out) return out;
     auto& text = out.error().text;
-    if (const auto at = text.find(set.cells); at != text.npos)
-        text.replace(at, set.cells.size(), call.names.back());
+    if (const auto at = text.find(name); at != text.npos)
+        text.replace(at, name.size(), call.names.back());
     return out;
 }
 

@@ -5,6 +5,8 @@
 
 #include "transforms/sql/functions/functions.hpp"
 #include "transforms/sql/functions/time_results.hpp"
+#include "transforms/sql/values/reused.hpp"
+#include "transforms/sql/values/size_limits.hpp"
 
 namespace weir::transforms::sql {
 namespace {
@@ -90,6 +92,23 @@ bool shifted(call_context& in, std::int64_t moment, const datum& by, int sign, d
 template <int Sign>
 bool moment_and_interval(call_context& in, const datum* of, datum& result) {
     return shifted(in, of[0].integer, of[1], Sign, result);
+}
+// Each step starts from the previous one, as in Postgres, so a month after 31 January stays the
+// 28th.
+bool time_series(call_context& in, const datum* of, datum& result) {
+    const auto length = interval_length(of[2]);
+    if (length == 0) return in.fail("step size cannot equal zero");
+    reused<std::vector<datum>> times;
+    for (auto next = of[0];
+         length > 0 ? next.integer <= of[1].integer : next.integer >= of[1].integer;) {
+        if (!check_array_size(in, times.size() + 1)) return false;
+        times.push_back(next);
+        if (!shifted(in, next.integer, of[2], 1, next)) return false;
+    }
+    const auto cells = in.memory.take_array<datum>(times.size());
+    std::ranges::copy(times, cells.begin());
+    result = array_datum(cells);
+    return true;
 }
 bool interval_plus_moment(call_context& in, const datum* of, datum& result) {
     return shifted(in, of[1].integer, of[0], 1, result);
@@ -312,6 +331,10 @@ std::span<const function> time_functions() {
         make_function("+", {interval, date}, timestamp, interval_plus_date),
         make_function("+", {timestamp, interval}, timestamp, moment_and_interval<1>),
         make_function("-", {timestamp, interval}, timestamp, moment_and_interval<-1>),
+        make_function("(time series)", {timestamp, timestamp, interval}, {timestamp.id, true},
+                      time_series),
+        make_function("(time series)", {timestamptz, timestamptz, interval}, {timestamptz.id, true},
+                      time_series),
         make_function("+", {interval, timestamp}, timestamp, interval_plus_moment),
         make_function("+", {timestamptz, interval}, timestamptz, moment_and_interval<1>),
         make_function("-", {timestamptz, interval}, timestamptz, moment_and_interval<-1>),

@@ -28,6 +28,11 @@ lines as_events(const std::string& value) {
                        {{.key = key, .value = value}});
 }
 
+TEST(changes, warn_that_rows_do_not_follow_the_clock) {
+    EXPECT_THAT(as_rows(event('c', "", "1"), "SELECT id FROM t WHERE to_timestamp(v) < now()"),
+                testing::Contains(HasSubstr("set stateful = true")));
+}
+
 TEST(changes, remove_a_row_that_may_have_been_in_the_view) {
     EXPECT_THAT(as_rows(event('u', "1", "2")), ElementsAre(written(row("2"))));
     EXPECT_THAT(as_rows(event('u', "1", "20")), ElementsAre(tombstone));

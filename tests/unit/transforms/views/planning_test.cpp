@@ -7,11 +7,11 @@ namespace {
 
 TEST(planning, refuses_by_name_and_position) {
     const std::pair<std::string, const char*> cases[] = {
-        {"SELECT count(*) AS n, ^now() AS at FROM a", "now is supported"},
+        {"SELECT count(*) AS n, ^now() AS at FROM a", "now() is supported"},
         {"SELECT count(*) AS n FROM a WHERE x::uuid > ^gen_random_uuid()", "gen_random_uuid("},
         {"SELECT count(*) AS n FROM a WHERE at::date ^> (now() - x::interval)::date",
          "stand alone"},
-        {"SELECT count(*) AS n FROM a WHERE (SELECT at > ^now())", "now is supported"},
+        {"SELECT count(*) AS n FROM a WHERE (SELECT at > ^now())", "now() is supported"},
         {"SELECT id FROM a WHERE ^ROW() IN (SELECT FROM b)", "zero length"},
         {"SELECT count(*) AS n FROM ^\"a*\"", "pattern"},
         {"SELECT a.id FROM a JOIN ^b ON a.x < b.x", "equality"},
