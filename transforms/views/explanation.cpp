@@ -102,6 +102,7 @@ class explanation {
         if (node.kind != plan_kind::join)
             return node.kind == plan_kind::repeat ? "" : names_of(node.group);
         std::vector<std::string> pairs;
+        pairs.reserve(node.join.keys[0].size());
         for (std::size_t index = 0; index < node.join.keys[0].size(); ++index)
             pairs.push_back(slot_name(node.join.keys[0][index]) + " = " +
                             slot_name(node.join.keys[1][index]));

@@ -246,6 +246,7 @@ result<void> move_above_join(select_tree& tree, const outer_values& outer, plan_
         node.rank = {};
     }
     std::vector<expression*> values;
+    values.reserve(node.conditions.size() + node.assignments.size());
     for (auto& each : node.conditions)
         values.push_back(&each);
     for (auto& each : node.assignments)
