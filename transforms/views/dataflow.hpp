@@ -33,7 +33,7 @@ class dataflow {
     std::int64_t closing_time(std::int64_t time_us) const;
     // Empty if no operator has that space.
     std::string_view space_name(std::uint16_t space) const;
-    // Nothing if the node has no state of its own.
+    // Returns nullopt if the node stores nothing.
     std::optional<std::uint16_t> space_of(const plan_node& node) const;
 
   private:

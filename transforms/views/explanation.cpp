@@ -71,7 +71,9 @@ class explanation {
     std::string slot_name(slot place) const {
         const auto& [type, name, origin] = all_.places[place];
         if (!name.empty()) return name;
-        if (origin->kind == plan_kind::share) return names_of(origin->group, " and ");
+        if (origin->kind == plan_kind::share)
+            return base::join(origin->group, " and ",
+                              [this](slot each) { return all_.places[each].name; });
         const auto computed = std::ranges::find(origin->assignments, place, &assignment::into);
         if (computed == origin->assignments.end()) return "an expression";
         const auto& plain = without_casts(computed->value);
@@ -84,10 +86,8 @@ class explanation {
         return reads.empty() ? "a constant" : "f(" + base::join(reads, ", ", known) + ")";
     }
 
-    std::string names_of(const slots& list, std::string_view between = ", ") const {
-        return base::join(list, between, [&](slot each) {
-            return between == ", " ? slot_name(each) : all_.places[each].name;
-        });
+    std::string names_of(const slots& list) const {
+        return base::join(list, ", ", [this](slot each) { return slot_name(each); });
     }
 
     std::string keys_of(const plan_node& node) const {
@@ -106,8 +106,7 @@ class explanation {
         for (std::size_t index = 0; index < node.join.keys[0].size(); ++index)
             pairs.push_back(slot_name(node.join.keys[0][index]) + " = " +
                             slot_name(node.join.keys[1][index]));
-        return pairs.empty() ? "none: every row meets every other"
-                             : fmt::format("{}", fmt::join(pairs, ", "));
+        return pairs.empty() ? "none: every row meets every other" : base::join(pairs, ", ");
     }
 
     const view_state& state_;

@@ -7,6 +7,7 @@
 
 #include "base/text/lists.hpp"
 #include "transforms/sql/functions/function_table.hpp"
+#include "transforms/sql/syntax/syntax.hpp"
 
 namespace weir::transforms::sql {
 namespace {
@@ -165,11 +166,6 @@ std::string signature(std::string_view name, std::span<const type> given, bool i
     if (!is_operator) return fmt::format("{}({})", name, base::join(names, ", "));
     return names.size() == 1 ? fmt::format("{} {}", name, names[0])
                              : fmt::format("{} {} {}", names[0], name, names[1]);
-}
-
-bool is_comparison(std::string_view name) {
-    return name == "=" || name == "<>" || name == "<" || name == "<=" || name == ">" ||
-           name == ">=";
 }
 
 // The operations that char(n), citext and enums have of their own. All others take them as text.

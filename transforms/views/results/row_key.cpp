@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "base/text/ascii.hpp"
 #include "transforms/sql/functions/function_table.hpp"
 
 namespace weir::transforms::views {
@@ -47,10 +48,7 @@ class row_key_operator final : public row_operator {
         const auto bytes = sql::text_datum(key_);
         datum digest;
         in_.is_damaged = !sha256_(context, &bytes, digest) || in_.is_damaged;
-        std::string out = "r";
-        for (const unsigned char each : digest.text().substr(0, hash_bytes))
-            fmt::format_to(std::back_inserter(out), "{:02x}", each);
-        return out;
+        return "r" + base::to_hex(digest.text().substr(0, hash_bytes));
     }
 
     void emit_with(const std::string& key, std::int64_t weight) {
