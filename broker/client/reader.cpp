@@ -135,6 +135,11 @@ std::optional<std::int64_t> reader::end_of(std::string_view topic, std::int32_t 
     return known ? known->end : std::nullopt;
 }
 
+std::optional<std::int64_t> reader::first_gap(std::string_view topic, std::int32_t index) const {
+    const auto known = state_->core.find(topic, index);
+    return known ? known->first_gap : std::nullopt;
+}
+
 [[gnu::cold]] outcome<std::vector<std::int64_t>> reader::find_offsets(
     std::span<const position> wanted, time_us timeout) {
     std::vector<partition_ref> partitions;

@@ -37,6 +37,8 @@ class reader {
     void limit_memory(std::size_t bytes, const base::borrow_function& borrow);
     // The high watermark as of the last answer of the leader; nothing before the first one.
     std::optional<std::int64_t> end_of(std::string_view topic, std::int32_t index) const;
+    // See read_partition::first_gap.
+    std::optional<std::int64_t> first_gap(std::string_view topic, std::int32_t index) const;
     struct position {
         std::string topic;
         std::int32_t index = 0;

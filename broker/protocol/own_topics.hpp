@@ -32,8 +32,8 @@ constexpr bool is_connector_config_topic(std::string_view topic) {
 constexpr bool is_worker_topic(std::string_view topic) {
     return is_connector_config_topic(topic) || topic == "__weir-status" ||
            topic.starts_with("__weir-status.") || topic == "__weir-owners" ||
-           topic == "connect-offsets" || topic == "weir-cuts" || topic.starts_with("weir-state.") ||
-           topic == "_schemas";
+           topic == "__weir-history" || topic == "connect-offsets" || topic == "weir-cuts" ||
+           topic.starts_with("weir-state.") || topic == "_schemas";
 }
 
 // The least max.message.bytes of a coordinator's topic, which is Kafka's default.

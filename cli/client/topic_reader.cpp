@@ -22,7 +22,9 @@ constexpr auto answer_timeout = 5000ms;
 constexpr auto look_interval = 5s;
 constexpr auto silence_max = 30s;
 
-connect::kafka::client_options options_of(const read_plan& plan) {
+}  // namespace
+
+connect::kafka::client_options client_options_of(const read_plan& plan) {
     connect::kafka::client_options out{
         .settings = {{"bootstrap.servers", plan.cluster.bootstrap},
                      {"client.id", "weir"},
@@ -40,8 +42,6 @@ connect::kafka::client_options options_of(const read_plan& plan) {
                         plan.cluster.settings.end());
     return out;
 }
-
-}  // namespace
 
 std::string missing_topic_text(const std::string& topic, const cluster_access& cluster) {
     return fmt::format("topic '{}' does not exist at {}", topic, cluster.bootstrap);
@@ -66,8 +66,9 @@ text_result<std::unique_ptr<topic_reader>> topic_reader::open(read_plan plan) {
         if (auto allowed = rights.may_read(name); !allowed) return std::unexpected(allowed.error());
     }
     std::unique_ptr<topic_reader> made(new topic_reader(std::move(plan)));
-    auto opened = consumer::create(
-        options_of(made->plan_), [self = made.get()](const auto& what) { self->on_problem(what); });
+    auto opened =
+        consumer::create(client_options_of(made->plan_),
+                         [self = made.get()](const auto& what) { self->on_problem(what); });
     if (!opened) return std::unexpected(opened.error().text);
     made->consumer_ = std::move(*opened);
     if (auto found = made->find_topics(); !found) return std::unexpected(found.error());
@@ -141,6 +142,10 @@ text_result<void> topic_reader::add(const std::string& topic, std::int32_t parti
         return std::unexpected(fmt::format("{}-{}: {}", topic, partition, known.error().text));
     }
     part = {.begin = known->begin, .end = known->end};
+    if (plan_.ends) {
+        const auto limit = plan_.ends->find({topic, partition});
+        part.end = limit == plan_.ends->end() ? part.begin : std::max(limit->second, part.begin);
+    }
     if (!has_begun_) {
         if (plan_.start == start_at::end) part.begin = part.end;
         if (plan_.start == start_at::last) {

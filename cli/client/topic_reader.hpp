@@ -38,7 +38,11 @@ struct read_plan {
     std::string group;         // whose committed offsets are asked for; reading needs none
     std::chrono::milliseconds patience{5000};       // for the first answer
     std::vector<std::string> optional_topics = {};  // names; read if they exist
+    // With to_end: the partitions end here, and others are empty.
+    std::optional<std::map<std::pair<std::string, std::int32_t>, std::int64_t>> ends = {};
 };
+
+connect::kafka::client_options client_options_of(const read_plan& plan);
 
 class topic_reader {
   public:

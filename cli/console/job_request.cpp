@@ -21,7 +21,7 @@ struct job_kind {
 };
 
 constexpr job_kind job_kinds[] = {
-    {"sql", "sql", "query", "format input skip_errors explain"},
+    {"sql", "sql", "query", "format input skip_errors explain as_of"},
     {"records", "tap --json --to-end", "topic", "partition last follow"},
     {"record", "tap --json --to-end", "topic partition offset", ""},
     {"dead-letter-topics", "dlq list --json", "", ""},
@@ -46,6 +46,7 @@ constexpr job_field job_fields[] = {
     {"format", field_type::format, "--format="},
     {"input", field_type::text, "--input="},
     {"skip_errors", field_type::flag, "--skip-errors"},
+    {"as_of", field_type::text, "--as-of="},
     {"explain", field_type::flag, "--explain"},
     {"partition", field_type::number, "--partition="},
     {"last", field_type::number, "--last="},

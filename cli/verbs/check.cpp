@@ -13,6 +13,7 @@
 #include "connect/kafka/builtin/security.hpp"
 #include "connect/kafka/consumer.hpp"
 #include "connect/kafka/producer.hpp"
+#include "connect/pipeline/cut_reach.hpp"
 #include "connect/pipeline/view_check.hpp"
 
 namespace weir::cli {

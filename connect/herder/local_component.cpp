@@ -53,6 +53,7 @@ text_pairs shown_config(const pipeline::component& component) {
         add("topics", base::join(component.from, ","));
         add("tasks.max", std::to_string(component.tasks));
     }
+    if (const auto set = component.aligns_inputs) add("align_inputs", *set ? "true" : "false");
     if (component.partitions != 1) add("partitions", std::to_string(component.partitions));
     // Only the types, because the options of a step may be secret.
     add("smt", base::join(component.smt, ",", [](const auto& step) { return step.type; }));

@@ -10,5 +10,5 @@ weir_library(weir_kafka handle.cpp producer.cpp consumer.cpp message_batch.cpp
 weir_library(weir_kafka_clients client_choice.cpp group_consumer.cpp native_consumer.cpp
   reset_log.cpp partition_scan.cpp wake_signal.cpp builtin/producer.cpp builtin/reader.cpp
   COLD builtin/admin.cpp builtin/heartbeat_thread.cpp builtin/member.cpp builtin/settings.cpp
-  builtin/partitioner.cpp
+  builtin/partitioner.cpp first_gap.cpp
   LINK weir_kafka)

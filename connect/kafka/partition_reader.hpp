@@ -31,6 +31,9 @@ class partition_reader {
     // The end of a partition as of the last answer of its leader; nothing before the first one.
     virtual std::optional<std::int64_t> end_offset(const std::string& topic,
                                                    std::int32_t partition) const = 0;
+    // The first offset that no fetched batch has had, since the partition was added.
+    virtual std::optional<std::int64_t> first_gap(const std::string& topic,
+                                                  std::int32_t partition) const = 0;
     // Asks the leader for the end of a partition that is not being read. After a timeout, which is
     // `retriable`, the next call continues the same query.
     virtual client_result<std::int64_t> find_end(const std::string& topic, std::int32_t partition,

@@ -67,6 +67,7 @@ class describer {
         add(skipped_files_key, fmt::format("{}", fmt::join(skipped, ",")));
         add("assignment", of.assignment);
         add("types_header", of.types_header ? fmt::to_string(*of.types_header) : "");
+        if (of.aligns_inputs) add("align_inputs", fmt::to_string(*of.aligns_inputs));
         if (of.has_connect_headers) add("header_format", "connect");
         if (of.kind == component_kind::transform) add_stream(of.stream);
         for (auto& [name, value] : state_options(of))

@@ -125,6 +125,7 @@ struct component {
     bool from_beginning = true;  // where a group without positions begins
     std::int32_t tasks = 1;
     std::string assignment = "roundrobin";  // how partitions are divided among the tasks
+    std::optional<bool> aligns_inputs;
     // The exactly_once sources of the sink's own type that may write its input.
     std::vector<std::string> captured_by;
 

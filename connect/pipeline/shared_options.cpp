@@ -107,6 +107,7 @@ class applier {
             to_.tasks = static_cast<std::int32_t>(value.integer);
         }
         if (name == "assignment") to_.assignment = value.text;
+        if (name == "align_inputs") to_.aligns_inputs = value.integer != 0;
         if (name == "types_header") to_.types_header = value.integer != 0;
         if (name == "header_format") to_.has_connect_headers = value.text == "connect";
         if (name == "sql") to_.stream.sql = value.text;

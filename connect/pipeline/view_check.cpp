@@ -15,19 +15,6 @@ bool is_capture(const component& of) {
     return of.traits.captures_database;
 }
 
-// A component that names the topic counts before sources whose templates only match it.
-std::vector<const component*> writers_of(const pipeline& of, const std::string& topic) {
-    std::vector<const component*> named;
-    std::vector<const component*> matching;
-    for (const auto& each : of.components) {
-        const auto pattern = each.kind == component_kind::source ? pattern_of_source(each) : "";
-        if (pattern == topic || std::ranges::count(each.routes, topic, &data::stream_route::to) > 0)
-            named.push_back(&each);
-        if (patterns_meet(pattern, topic)) matching.push_back(&each);
-    }
-    return named.empty() ? matching : named;
-}
-
 // What to set so that the source writes truncate events; empty if it does.
 std::string_view truncate_remedy(const component& source) {
     const auto format = source.settings.text("format");
@@ -35,35 +22,6 @@ std::string_view truncate_remedy(const component& source) {
     if (format == "flat") return R"(format = "exact")";
     const bool skips = source.settings.text("skipped.operations").contains('t');
     return skips ? R"("skipped.operations" = "none")" : "";
-}
-
-// Whether it writes captured tables, or results that are computed from such tables alone.
-bool follows_database(const pipeline& of, const component& writer, int depth = 0) {
-    constexpr int depth_max = 8;  // a transform may read its own output
-    if (writer.kind == component_kind::source) return is_capture(writer);
-    for (const auto& topic : writer.from) {
-        const auto writers = writers_of(of, topic);
-        if (writers.empty() || depth == depth_max) return false;
-        if (!follows_database(of, *writers.front(), depth + 1)) return false;
-    }
-    return true;
-}
-
-std::string why_without_cuts(const pipeline& of, const component& view) {
-    std::string first;
-    for (const auto& topic : view.from) {
-        for (const auto* writer : writers_of(of, topic)) {
-            if (!follows_database(of, *writer)) continue;
-            const auto name = fmt::format("{}.{}", table_of(writer->kind), writer->name);
-            if (writer->delivery != delivery_mode::exactly_once)
-                return fmt::format(R"({} has delivery = "at_least_once")", name);
-            if (writer->kind == component_kind::transform && !writer->is_stateful)
-                return fmt::format("the stateless {} writes {}", name, topic);
-            if (first.empty()) first = name;
-            if (first != name) return fmt::format("its tables come from {} and {}", first, name);
-        }
-    }
-    return {};
 }
 
 bool is_unwrapping(const data::transform_step& step) {
@@ -348,17 +306,16 @@ void check_truncates(reading& of) {
     }
 }
 
-std::vector<std::string> consistency_notes(const pipeline& of) {
-    std::vector<std::string> notes;
+std::vector<const component*> writers_of(const pipeline& of, const std::string& topic) {
+    std::vector<const component*> named;
+    std::vector<const component*> matching;
     for (const auto& each : of.components) {
-        const auto reason = each.is_stateful ? why_without_cuts(of, each) : "";
-        if (reason.empty()) continue;
-        notes.push_back(
-            fmt::format("transform.{}: {}, so a result may show a part of a database transaction; "
-                        "it is right once the tables are quiet",
-                        each.name, reason));
+        const auto pattern = each.kind == component_kind::source ? pattern_of_source(each) : "";
+        if (pattern == topic || std::ranges::count(each.routes, topic, &data::stream_route::to) > 0)
+            named.push_back(&each);
+        if (patterns_meet(pattern, topic)) matching.push_back(&each);
     }
-    return notes;
+    return named.empty() ? matching : named;
 }
 
 }  // namespace weir::connect::pipeline

@@ -8,6 +8,9 @@ namespace weir::connect::pipeline {
 // The topics that a source writes before its `smt` steps.
 std::string pattern_of_source(const component& of);
 
+// A component that names the topic counts before sources whose templates only match it.
+std::vector<const component*> writers_of(const pipeline& of, const std::string& topic);
+
 // Whether a Postgres source or a component with `compact` writes the topic.
 bool is_table_topic(const pipeline& of, const std::string& topic);
 
@@ -44,8 +47,5 @@ std::vector<std::string> shared_outputs(const pipeline& of, const component& vie
 
 // Warns of sources whose truncates a stateful transform would miss.
 void check_truncates(reading& of);
-
-// One sentence for each stateful transform whose tables have no common cuts.
-std::vector<std::string> consistency_notes(const pipeline& of);
 
 }  // namespace weir::connect::pipeline

@@ -1,11 +1,12 @@
 weir_library(weir_worker_core core/supervision.cpp core/offset_tracker.cpp core/sink_progress.cpp
   core/lasting_problem.cpp core/lost_input.cpp core/step_queues.cpp core/cut_reader.cpp
+  core/cut_aligner.cpp core/source_cuts.cpp
   core/stream_order.cpp core/delete_pairs.cpp core/field_history.cpp
   COLD core/cut_format.cpp core/step_schedule.cpp core/silence.cpp core/memory_ledger.cpp
        core/commit_mark.cpp
        core/table_topics.cpp core/offset_note.cpp core/change_lists.cpp
-       core/row_comparison.cpp core/sql_stamp.cpp core/key_form.cpp
-  LINK weir_base weir_json)
+       core/row_comparison.cpp core/sql_stamp.cpp core/key_form.cpp core/history_format.cpp
+  LINK weir_gzip weir_base weir_json)
 weir_library(weir_worker cuts/cut_input.cpp cuts/queued_message.cpp sink/cut_sink_run.cpp
   sink/mask_watch.cpp sink/record_decoder.cpp sink/sink_reader.cpp sink/sink_run.cpp
   source/record_encoder.cpp source/source_run.cpp source/source_writer.cpp task/plugin_task.cpp
@@ -17,6 +18,7 @@ weir_library(weir_worker cuts/cut_input.cpp cuts/queued_message.cpp sink/cut_sin
   COLD component_hooks.cpp deployment.cpp lag_watch.cpp metrics.cpp orphan_fencer.cpp
        supervised_task.cpp supervisor.cpp task_admission.cpp task_run.cpp worker.cpp
        cuts/cut_input_queries.cpp cuts/cut_writer.cpp cuts/partition_records.cpp
+       cuts/history_writer.cpp cuts/input_problem.cpp cuts/offset_publisher.cpp
        sink/sink_group.cpp sink/sink_origin.cpp source/captured_topics.cpp source/key_notations.cpp
        source/signal_topic.cpp source/takeover_keys.cpp source/truncate_watch.cpp
        task/memory_budget.cpp task/ownership.cpp task/record_tools.cpp task/registry_wait.cpp
@@ -24,7 +26,8 @@ weir_library(weir_worker cuts/cut_input.cpp cuts/queued_message.cpp sink/cut_sin
        task/task_setup.cpp topics/delivery_marks.cpp topics/given_offsets.cpp
        topics/group_offsets.cpp topics/missing_inputs.cpp topics/table_records.cpp
        topics/topic_ids.cpp topics/topic_patterns.cpp topics/topic_subscription.cpp
-       topics/topic_watch.cpp transform/former_rows.cpp transform/output_growth.cpp
+       topics/topic_watch.cpp transform/cut_gate.cpp
+       transform/former_rows.cpp transform/output_growth.cpp
        transform/partition_growth.cpp transform/replaced_rows.cpp transform/replay_problem.cpp
        transform/row_replay.cpp transform/transform_avro.cpp transform/transform_warnings.cpp
        transform/unwrapped_remains.cpp transform/view_remains.cpp transform/view_state.cpp

@@ -78,7 +78,9 @@ def checks_the_sources():
         assert "truncate" not in out and "quiet" not in out, out
     has(on_file("check", SHOP + 'delivery = "at_least_once"\n' + view), "at_least_once", "quiet")
     both = transform("SELECT o.id, v.n FROM shop.public.orders o JOIN v ON v.id = o.id", "w")
-    has(on_file("check", SHOP + view + both), "w: its tables come from source.shop and transform.v")
+    assert "quiet" not in on_file("check", SHOP + view + both)
+    parallel = transform("SELECT id, 1 AS n FROM shop.public.orders") + "tasks = 2\n"
+    has(on_file("check", SHOP + parallel + both), "w: the stateless transform.v has several tasks")
 
 
 def passes(text, records, expect):

@@ -34,11 +34,11 @@ class Bank:
             where id = {payee};"""
 
     @contextlib.contextmanager
-    def busy(self):
+    def busy(self, transaction=None):
         def write():
             with contextlib.closing(self.views.source.connect()) as session:
                 while not stopping.wait(0.005):
-                    session.cursor().execute(self.transfer())
+                    session.cursor().execute(transaction or self.transfer())
 
         stopping = threading.Event()
         thread = threading.Thread(target=write)

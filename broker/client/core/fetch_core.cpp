@@ -330,6 +330,7 @@ void fetch_core::take(const partition_ref& of, protocol::fetch_response::partiti
         of->retry_at = now + backoff_of(of->failures++);
         return;
     }
+    if (of->first_gap.value_or(of->next) == of->next) of->first_gap = whole->first_gap;
     of->failures = 0;
     of->stale_since.reset();
     of->end = data.high_watermark.value();

@@ -40,10 +40,11 @@ struct read_partition {
     std::size_t waiting_bytes = 0;  // came, and were not given yet
     std::uint64_t turn = 0;         // when it last had records: then it is the turn of others
     time_us retry_at = 0;
-    std::uint32_t failures = 0;          // since the last answer that was one
-    std::uint32_t damages = 0;           // how often what came could not be read
-    std::optional<std::int64_t> end;     // the high watermark
-    std::optional<std::int64_t> at_end;  // where it was last seen to end
+    std::uint32_t failures = 0;             // since the last answer that was one
+    std::uint32_t damages = 0;              // how often what came could not be read
+    std::optional<std::int64_t> end;        // the high watermark
+    std::optional<std::int64_t> at_end;     // where it was last seen to end
+    std::optional<std::int64_t> first_gap;  // all offsets from the first fetch up to it were there
 };
 using partition_ref = std::shared_ptr<read_partition>;
 using aborted_transaction = protocol::fetch_response::aborted_transaction;

@@ -26,7 +26,7 @@ bool is_abort_marker(const batch_view& batch) {
 
 std::expected<whole_batches, batch_errc> whole_batches_in(base::bytes_view records,
                                                           std::int64_t first) {
-    whole_batches out{.next = first};
+    whole_batches out{.next = first, .first_gap = first};
     while (out.size < records.size()) {
         const auto batch = batch_view::parse(records.subspan(out.size));
         const bool whole = batch && has_offsets(*batch);
@@ -34,6 +34,9 @@ std::expected<whole_batches, batch_errc> whole_batches_in(base::bytes_view recor
         if (!batch) return std::unexpected(batch.error());
         if (!whole) return std::unexpected(batch_errc::bad_offset);
         out.size += batch->size();
+        const bool is_complete = batch->count() == std::int64_t{batch->last_offset_delta()} + 1;
+        if (is_complete && batch->base_offset().value() <= out.first_gap)
+            out.first_gap = std::max(out.first_gap, batch->next_offset().value());
         out.next = std::max(out.next, batch->next_offset().value());
     }
     return out;

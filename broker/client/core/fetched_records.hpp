@@ -16,6 +16,7 @@ namespace weir::broker::client {
 struct whole_batches {
     std::size_t size = 0;
     std::int64_t next = 0;
+    std::int64_t first_gap = 0;  // `next`, or the start of the first batch that compaction changed
 };
 std::expected<whole_batches, protocol::batch_errc> whole_batches_in(base::bytes_view records,
                                                                     std::int64_t first);

@@ -6,7 +6,7 @@ import {job_problems, job_progress, start_job} from "./job.js";
 import {replace_query} from "./router.js";
 import {refusal} from "./session.js";
 import {sql_result} from "./sql_result.js";
-import {button, card, empty, facts, heading, link} from "./widgets.js";
+import {button, callout, card, empty, facts, heading, link} from "./widgets.js";
 
 const EXAMPLES = [
   ["The first rows", (from) => `SELECT * FROM ${from} LIMIT 100`],
@@ -41,13 +41,14 @@ function query_box(page) {
   const topics = page.load("topics");
   let editor, job, result;
   let skip_errors = "skip_errors" in page.query;
+  let as_of = page.query.as_of ?? "";
 
   // With a format, the result is saved as a file.
   function run(format, explain) {
     if (!query.trim()) return editor.focus();
     job?.cancel();
-    replace_query({q: query, skip_errors: skip_errors ? 1 : null});
-    const body = {query, skip_errors, format, explain};
+    replace_query({q: query, skip_errors: skip_errors ? 1 : null, as_of: as_of.trim() || null});
+    const body = {query, skip_errors, format, explain, as_of: as_of.trim() || undefined};
     const on_done = (done) => format && save_output(done, `query.${format}`);
     job = start_job(page, "sql", body, {on_done});
     if (!format) result = sql_result(job);
@@ -75,6 +76,11 @@ function query_box(page) {
       h("div.row",
         button("Run", () => run(), {kind: "primary", "aria-keyshortcuts": "Control+Enter"}),
         button("Explain", () => run(undefined, true)),
+        h("label.row", "As of", h("input", {
+          type: "text", value: as_of, placeholder: "now, 2 hours ago, 2026-03-01 10:00", size: 30,
+          title: "Reads captured tables and views as their rows at that time (UTC)",
+          oninput: (event) => (as_of = event.target.value),
+        })),
         job_progress(job) || h("span.muted.minor", "Ctrl+Enter"),
         h("div.row.actions",
           h("label.row", h("input", {type: "checkbox", checked: skip_errors, onchange}),
@@ -83,6 +89,7 @@ function query_box(page) {
             button("Download CSV", () => run("csv")),
             button("Download JSON", () => run("json"))))))),
     job_problems(job, "The query failed"),
+    job?.notices && callout("muted", "Notice", job.notices.map((each) => h("p", each))),
     result ? result() : examples(topics),
   ];
 }

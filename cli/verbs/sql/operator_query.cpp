@@ -17,20 +17,26 @@ namespace {
 class operator_query final : public local_run {
   public:
     operator_query(std::unique_ptr<connect::data::stream_transform> query, cluster_access cluster,
-                   query_printer& printer, bool explains)
+                   query_printer& printer, const operator_options& options)
         : local_run(std::move(query)),
           plan_{.cluster = std::move(cluster), .start = start_at::beginning, .to_end = true},
           printer_(printer),
-          explains_(explains) {
+          explains_(options.explains) {
         for (const auto& route : transform().routes()) {
             if (std::ranges::count(plan_.topics, route.from) == 0)
                 plan_.topics.push_back(route.from);
         }
+        if (options.as_of) past_.emplace(plan_, *options.as_of);
     }
 
     // Finds the partitions, their ends and the newest types. An error is one of the query; the
     // printer receives other failures.
     outcome prepare() {
+        if (past_) {
+            auto ends = past_->find_ends();
+            if (!ends) return fail_with(ends.error());
+            plan_.ends = std::move(*ends);
+        }
         if (!open_reader()) return {};
         for (const auto& [place, part] : reader_->parts()) {
             const auto& [topic, number] = place;
@@ -46,8 +52,16 @@ class operator_query final : public local_run {
         }
         auto plan = plan_;
         plan.number = schema_sample_records;
-        const auto sample = sample_topics(std::move(plan), memory_);
+        auto sample = sample_topics(plan, memory_);
         if (!sample) return fail_with(sample.error());
+        // A table that was still empty has the types of its later rows.
+        for (const auto& each : *sample)
+            std::erase(plan.topics, each.topic);
+        if (std::exchange(plan.ends, {}) && !plan.topics.empty()) {
+            const auto later = sample_topics(std::move(plan), memory_);
+            if (!later) return fail_with(later.error());
+            sample->insert(sample->end(), later->begin(), later->end());
+        }
         if (auto assigned = assign(facts_); !assigned) return assigned;
         return inspect(*sample);
     }
@@ -110,8 +124,20 @@ class operator_query final : public local_run {
         return false;
     }
 
+    cuts::topic_list tables() const {
+        cuts::topic_list out;
+        for (const auto* each : partitions()) {
+            if (each->role == connect::data::input_role::table) cuts::add_topic(out, each->topic);
+        }
+        return out;
+    }
+
     // The sizes are of interest while the last windows are open, and also if rows have errors.
     bool print_result() {
+        if (const auto kept = past_ ? past_->check_records(tables()) : text_result<void>(); !kept) {
+            printer_.fail_with(kept.error());
+            return true;
+        }
         if (!explains_) transform().end_input();
         const auto before = rewinds();
         const auto published = publish(now_us_);
@@ -200,6 +226,8 @@ class operator_query final : public local_run {
     }
 
     void add_warnings() {
+        for (auto& each : past_ ? past_->notices() : std::vector<std::string>())
+            printer_.notice(std::move(each));
         auto& query = transform();
         for (const auto& problems :
              {query.take_warnings(), query.missing_columns(), query.missing_members()}) {
@@ -211,6 +239,7 @@ class operator_query final : public local_run {
             const auto& each = facts_[index];
             const bool is_table = partitions()[index]->role == connect::data::input_role::table;
             if (!is_table || each.first_offset == 0 || each.topic == reported) continue;
+            if (past_ && past_->has_cuts(each.topic)) continue;
             reported = each.topic;
             printer_.warn(fmt::format(
                 "the oldest records of {} were removed, so the table may lack rows", each.topic));
@@ -221,6 +250,7 @@ class operator_query final : public local_run {
     read_plan plan_;
     query_printer& printer_;
     bool explains_;
+    std::optional<time_travel> past_;
     std::unique_ptr<topic_reader> reader_;
     // Both have the order of partitions().
     std::vector<connect::data::partition_facts> facts_;
@@ -246,7 +276,7 @@ connect::data::made_stream make_explained(connect::data::stream_definition defin
 }  // namespace
 
 int run_operator_query(connect::data::stream_definition definition, const broker_choice& broker,
-                       query_printer& printer, bool explains) {
+                       query_printer& printer, const operator_options& options) {
     const auto refuse = [&](const connect::data::stream_problem& what) {
         return refuse_query(definition.sql, {.at = what.at, .text = what.reason});
     };
@@ -258,14 +288,15 @@ int run_operator_query(connect::data::stream_definition definition, const broker
     auto cluster = cluster_of(broker);
     if (!cluster) return exit_usage;
     definition.registries = find_registries(broker, *cluster);
-    auto made = explains ? make_explained(definition)
-                         : transforms::views::make_query(
-                               definition,
-                               {.on_columns = [&](auto columns) { printer.set_columns(columns); },
-                                .on_row = on_row,
-                                .now_us = base::wall_us()});
+    auto made =
+        options.explains
+            ? make_explained(definition)
+            : transforms::views::make_query(
+                  definition, {.on_columns = [&](auto columns) { printer.set_columns(columns); },
+                               .on_row = on_row,
+                               .now_us = base::wall_us()});
     if (!made) return refuse(made.error().front());
-    operator_query query(std::move(*made), std::move(*cluster), printer, explains);
+    operator_query query(std::move(*made), std::move(*cluster), printer, options);
     auto done = query.prepare();
     if (done) done = query.run();
     if (!done && done.error().is_of_registry) return fail("sql", done.error().problem.reason);

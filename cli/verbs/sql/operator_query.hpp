@@ -4,12 +4,17 @@
 
 #include "cli/client/command.hpp"
 #include "cli/verbs/sql/query_printer.hpp"
+#include "cli/verbs/sql/time_travel.hpp"
 
 namespace weir::cli::verbs {
 
-// Reads the topics up to their current ends. Returns the exit code.
-// `explains`: runs the SQL as a view, and prints its operators instead of its rows.
+struct operator_options {
+    bool explains = false;  // runs the SQL as a view, and prints its operators instead of its rows
+    std::optional<wanted_time> as_of = {};  // without it, the topics are read to their current ends
+};
+
+// Returns the exit code.
 int run_operator_query(connect::data::stream_definition definition, const broker_choice& broker,
-                       query_printer& printer, bool explains);
+                       query_printer& printer, const operator_options& options);
 
 }  // namespace weir::cli::verbs

@@ -124,6 +124,11 @@ int query_printer::finish() {
     if (options_.style.format == rows_format::table && !failure_)
         to_.put(fmt::format("({} row{})\n", rows_.count(), rows_.count() == 1 ? "" : "s"));
     to_.flush();
+    if (!failure_ && !notices_.empty()) {
+        report_to_job("notices", base::json::value::array_of(notices_));
+        for (const auto& each : is_job() ? std::vector<std::string>() : notices_)
+            fmt::print(stderr, "weir sql: {}\n", escaped(each));
+    }
     if (!failure_ && records_ > 0) {
         for (const auto& each : warnings_)
             fmt::print(stderr, "weir sql: {}\n", escaped(each));

@@ -39,6 +39,8 @@ class query_printer {
     bool has_failed() const { return failure_.has_value(); }
     // Printed after the rows, unless the query failed or read nothing.
     void warn(std::string text) { warnings_.push_back(std::move(text)); }
+    // The same for what the result means, also if the query read nothing.
+    void notice(std::string text) { notices_.push_back(std::move(text)); }
     // Returns the exit code.
     int finish();
 
@@ -57,6 +59,7 @@ class query_printer {
     connect::data::arena memory_;
     std::optional<std::string> failure_;
     std::vector<std::string> warnings_;
+    std::vector<std::string> notices_;
     std::size_t records_ = 0;
     std::int64_t skipped_ = 0;
     bool has_progress_ = false;

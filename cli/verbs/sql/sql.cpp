@@ -31,6 +31,7 @@ using transforms::sql::query;
 struct sql_options {
     broker_choice broker;
     std::string text;
+    std::string as_of;
     std::string format = "table";
     std::string input = "auto";
     bool csv = false;
@@ -64,6 +65,10 @@ std::optional<int> parse_sql(const arguments& given, sql_options& into) {
         {"--follow,-f", &into.follow,
          "Wait for new records, starting at the end unless the query sets a lower "
          "bound on _timestamp"},
+        {"--as-of", &into.as_of,
+         "Read captured tables and views as their rows at that time, such as now, "
+         "2026-03-01T10:00:00Z or '2 hours ago'",
+         "TIME"},
         {"--explain", &into.explains,
          "Run the query as a view, and print its operators with their keys and sizes"},
         {"--skip-errors", &into.skip_errors, "Skip records for which the query fails"},
@@ -139,10 +144,15 @@ std::expected<void, std::string> begin_at(topic_reader& reader, std::int64_t fro
     return {};
 }
 
-// The column types that the topic's newest row declares. Several topics have none in common.
-text_result<transforms::sql::schema_pointer> latest_schema(
-    read_plan plan, stream_input input, const connect::data::record_registries& registries) {
-    if (base::is_glob(plan.topics.front())) return nullptr;
+struct topic_content {
+    transforms::sql::schema_pointer schema = {};
+    bool has_changes = false;  // of a captured table or a view
+};
+
+// What the topic's newest row shows. Several topics have nothing in common.
+text_result<topic_content> latest_content(read_plan plan, stream_input input,
+                                          const connect::data::record_registries& registries) {
+    if (base::is_glob(plan.topics.front())) return topic_content();
     plan.number = schema_sample_records;
     connect::data::arena memory;
     const auto sample = sample_topics(std::move(plan), memory);
@@ -153,9 +163,17 @@ text_result<transforms::sql::schema_pointer> latest_schema(
     for (const auto& each : *sample) {
         const auto& record = decoder.decode(each, memory);
         if (record.is_of_registry) return std::unexpected(std::string(record.error));
-        if (record.row != nullptr && !record.may_be_avro) return record.schema;
+        if (record.row == nullptr || record.may_be_avro) continue;
+        const bool is_captured = record.has_types_header && !record.schema->is_of_transform();
+        return topic_content{record.schema,
+                             !record.change.empty() || record.is_of_view || is_captured};
     }
-    return nullptr;
+    return topic_content();
+}
+
+bool asks_for_changes(const query& asked) {
+    const auto& row = asked.row();
+    return row.reads_old_row() || row.uses("_op") || row.uses("_offset");
 }
 
 std::string query_text(const std::string& given) {
@@ -163,6 +181,26 @@ std::string query_text(const std::string& given) {
     std::ostringstream out;
     out << std::ifstream("/dev/stdin").rdbuf();
     return out.str();
+}
+
+int run_with_operators(const sql_options& options, const std::string& text,
+                       query_printer& printer) {
+    if (options.follow) {
+        return refuse_query(
+            text, {.at = -1,
+                   .text = "--follow cannot be used with joins, unions, ranks or windows; "
+                           "a [transform] keeps such a result current"});
+    }
+    operator_options how{.explains = options.explains};
+    if (!options.as_of.empty()) {
+        const auto time = parse_wanted_time(options.as_of, base::wall_us());
+        if (!time) return refuse_query(text, {.at = -1, .text = time.error()});
+        how.as_of = *time;
+    }
+    const auto input = connect::data::stream_input_named(options.input).value_or(stream_input{});
+    return run_operator_query(
+        {.sql = text, .input = input, .is_tolerant = options.skip_errors, .accepts_gaps = true},
+        options.broker, printer, how);
 }
 
 }  // namespace
@@ -182,18 +220,12 @@ int run_sql(const arguments& given) {
     const auto input = connect::data::stream_input_named(options.input).value_or(stream_input{});
     if (options.follow && options.explains)
         return refuse({.at = -1, .text = "--follow cannot be used with --explain"});
+    if (options.follow && !options.as_of.empty())
+        return refuse({.at = -1, .text = "--follow cannot be used with --as-of"});
     std::signal(SIGPIPE, SIG_IGN);
     query_printer printer(printing_of(options));
-    if (options.explains || transforms::views::needs_operators(statement)) {
-        if (options.follow) {
-            return refuse({.at = -1,
-                           .text = "--follow cannot be used with joins, unions, ranks or windows; "
-                                   "a [transform] keeps such a result current"});
-        }
-        return run_operator_query(
-            {.sql = text, .input = input, .is_tolerant = options.skip_errors, .accepts_gaps = true},
-            options.broker, printer, options.explains);
-    }
+    if (options.explains || !options.as_of.empty() || transforms::views::needs_operators(statement))
+        return run_with_operators(options, text, printer);
     auto asked = query::prepare(statement, now_us, {.input = input});
     if (!asked && !asked.error().depends_on_columns) return refuse(asked.error());
     auto cluster = cluster_of(options.broker);
@@ -202,12 +234,18 @@ int run_sql(const arguments& given) {
                    .topics = {topic_of(statement)->name},
                    .to_end = !options.follow};
     const auto registries = find_registries(options.broker, plan.cluster);
-    const auto schema = latest_schema(plan, input, registries);
-    if (!schema) return fail("sql", schema.error());
-    asked = query::prepare(statement, now_us, {.schema = *schema, .input = input}, registries);
+    const auto content = latest_content(plan, input, registries);
+    if (!content) return fail("sql", content.error());
+    asked =
+        query::prepare(statement, now_us, {.schema = content->schema, .input = input}, registries);
     if (!asked) return refuse(asked.error());
     if (options.follow && (*asked)->waits_for_end())
         return refuse({.at = -1, .text = "--follow cannot be used with aggregates or ORDER BY"});
+    if (content->has_changes && !options.follow && !asks_for_changes(**asked)) {
+        printer.notice(fmt::format(
+            "this query reads each change in {} as a row; for the table's rows, use {}",
+            plan.topics.front(), is_job() ? "\"now\" in the field As of" : "--as-of now"));
+    }
     watch_stop_signals();
     const auto from = (*asked)->from_us();
     plan.start = options.follow && !from ? start_at::end : start_at::beginning;

@@ -82,6 +82,11 @@ class reader_adapter final : public partition_reader {
         return client_.end_of(topic, partition);
     }
 
+    std::optional<std::int64_t> first_gap(const std::string& topic,
+                                          std::int32_t partition) const override {
+        return client_.first_gap(topic, partition);
+    }
+
     [[gnu::cold]] client_result<std::int64_t> find_end(const std::string& topic,
                                                        std::int32_t partition,
                                                        milliseconds timeout) override {

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "base/text/lists.hpp"
 #include "base/text/numbers.hpp"
 
@@ -44,6 +46,10 @@ bool is_mark(std::string_view metadata) {
 
 bool has_origin_mark(std::string_view metadata) {
     return first_word(metadata) == with_origin;
+}
+
+bool has_word(std::string_view metadata, std::string_view word) {
+    return std::ranges::count(base::split(metadata, ' '), word) > 0;
 }
 
 }  // namespace weir::connect::worker::core

@@ -25,5 +25,6 @@ commit_mark read_mark(std::string_view metadata, std::int64_t offset);
 // Whether write_mark() has made it.
 bool is_mark(std::string_view metadata);
 bool has_origin_mark(std::string_view metadata);
+bool has_word(std::string_view metadata, std::string_view word);
 
 }  // namespace weir::connect::worker::core

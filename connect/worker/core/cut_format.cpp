@@ -43,6 +43,13 @@ bool read_topics(scanner& json, topic_list& topics) {
     });
 }
 
+// The name only appears in messages, so one with escapes is left out.
+bool read_name(scanner& json, std::string& name) {
+    const auto text = json.string();
+    if (text && is_plain_name(*text)) name = *text;
+    return text.has_value();
+}
+
 void append_topics(std::string& out, const topic_list& topics) {
     for (const auto& each : topics) {
         if (out.back() != '[') out += ',';
@@ -73,6 +80,14 @@ void add_topic(topic_list& topics, std::string_view topic) {
     if (place == topics.end() || *place != topic) topics.insert(place, std::string(topic));
 }
 
+topic_list topics_of(const partition_offsets& offsets) {
+    topic_list out;
+    for (const auto& [partition, offset] : offsets) {
+        if (out.empty() || out.back() != partition.first) out.push_back(partition.first);
+    }
+    return out;
+}
+
 std::string write_cut(const cut& what) {
     std::string out = R"({"version":1,"n":)";
     out.append(std::to_string(what.n)).append(R"(,"ends":{)");
@@ -99,7 +114,17 @@ std::string write_cut(const cut& what) {
     append_topics(out, what.unwrapped.changed);
     if (!what.unwrapped.deleted.empty()) out += R"(],"deleted":[)";
     append_topics(out, what.unwrapped.deleted);
-    out += "]}";
+    if (!what.outputs.empty()) out += R"(],"outputs":[)";
+    append_topics(out, what.outputs);
+    if (!what.moment.inputs.empty()) out += R"(],"inputs":[)";
+    append_topics(out, what.moment.inputs);
+    out += ']';
+    if (what.moment.offset != unknown_moment)
+        out.append(R"(,"moment":)").append(std::to_string(what.moment.offset));
+    if (what.moment.is_partial) out += R"(,"partial":true)";
+    if (!what.by.empty()) base::json::append_quoted(out.append(R"(,"by":)"), what.by);
+    if (what.time_us > 0) out.append(R"(,"time":)").append(std::to_string(what.time_us));
+    out += '}';
     return out;
 }
 
@@ -116,7 +141,14 @@ std::expected<cut, cut_error> read_cut(std::string_view text) {
         if (name == "tables") return read_topics(json, out.tables);
         if (name == "changed") return read_topics(json, out.unwrapped.changed);
         if (name == "deleted") return read_topics(json, out.unwrapped.deleted);
-        return json.value().has_value();
+        if (name == "outputs") return read_topics(json, out.outputs);
+        if (name == "inputs") return read_topics(json, out.moment.inputs);
+        if (name == "moment") return read_count(json, out.moment.offset);
+        if (name == "time") return read_count(json, out.time_us);
+        if (name == "by") return read_name(json, out.by);
+        const auto value = json.value();
+        if (name == "partial") out.moment.is_partial = value == "true";
+        return value.has_value();
     });
     if (version > 1) return std::unexpected(cut_error::later_version);
     if (!is_read || !json.at_end() || version != 1 || out.n < 0)

@@ -21,6 +21,7 @@ void raise_offset(partition_offsets& offsets, const partition_name& partition, s
 void raise_offsets(partition_offsets& offsets, const partition_offsets& others);
 // Keeps the list sorted and free of duplicates.
 void add_topic(topic_list& topics, std::string_view topic);
+topic_list topics_of(const partition_offsets& offsets);
 
 // What a source that unwraps rows has captured besides inserts. Both lists are sorted.
 struct unwrapped_changes {
@@ -30,6 +31,17 @@ struct unwrapped_changes {
     bool operator==(const unwrapped_changes&) const = default;
 };
 
+inline constexpr std::int64_t unknown_moment = -1;
+
+// What the results of a transform show.
+struct cut_moment {
+    std::int64_t offset = unknown_moment;  // they follow from the cuts of sources below it
+    topic_list inputs = {};                // sorted; empty if they follow no source
+    bool is_partial = false;               // they end within a transaction
+
+    bool operator==(const cut_moment&) const = default;
+};
+
 struct cut {
     std::int64_t n = 0;
     partition_offsets ends = {};
@@ -37,7 +49,13 @@ struct cut {
     topic_list tables = {};   // sorted; results that are tables although they are not compacted
     unwrapped_changes unwrapped = {};
     topic_list unfinished = {};  // sorted; their latest load was stopped or paused
+    std::int64_t time_us = 0;    // 0: not known
+    // Only a transform has these.
+    std::string by = {};
+    topic_list outputs = {};  // sorted
+    cut_moment moment = {};
 
+    bool is_of_source() const { return outputs.empty(); }
     bool operator==(const cut&) const = default;
 };
 

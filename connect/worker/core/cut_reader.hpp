@@ -8,24 +8,15 @@
 //   (c) get the high watermark of weir-cuts, and add all cuts up to it to the step.
 // A transaction with a missing cut lies below the marks of (b), and one with a record below those
 // marks has its cut below the mark of (c). Step (c) alone also shows that a record has no cut.
+// The cuts of several writers wait in a cut_aligner until they show the same moment.
 //
 // Invariant: the steps so far cover whole transactions of each writer, and no transaction without
 // those before it. This holds for partitions that only one writer of cuts writes.
 #pragma once
 
-#include <deque>
-#include <memory>
-
-#include "connect/worker/core/cut_format.hpp"
+#include "connect/worker/core/cut_aligner.hpp"
 
 namespace weir::connect::worker::core {
-
-struct input_step {
-    partition_offsets ends = {};
-    std::shared_ptr<const topic_list> loading = {};  // after the step
-    bool is_divisible = false;  // its records have no cuts, so a commit may follow any of them
-    std::shared_ptr<const topic_list> unfinished = {};  // after the step
-};
 
 class cut_reader {
   public:
@@ -36,6 +27,8 @@ class cut_reader {
         std::optional<cut> content;
         // It may name topics that the cluster does not list yet, rather than deleted ones.
         bool is_recent = false;
+        bool is_of_transform = false;
+        topic_list written = {};  // by a source, also outside the reader's input
     };
     void on_cut(cut_record record);
     // All cuts below `offset` were passed, and the topic had no later one. A position in the middle
@@ -51,6 +44,13 @@ class cut_reader {
     void catch_up();
     // Makes the backlog one step even if the input has never had a cut.
     void expect_tables() { has_tables_ = true; }
+
+    struct policy {
+        bool aligns = true;
+        // Of a transform, which needs a step even if only the moment changes.
+        topic_list outputs = {};
+    };
+    void set_policy(policy wanted);
 
     // What to ask the cluster. Pass the answer before any other event, or ask again later.
     enum class query : std::uint8_t { none, input_marks, stable_offsets, cuts_mark };
@@ -68,20 +68,37 @@ class cut_reader {
     bool has_read_cuts() const { return cuts_end_ >= 0; }
     bool knows(const std::string& writer) const { return writers_.contains(writer); }
     bool is_named(const partition_name& partition) const { return named_.contains(partition); }
-    // The steps so far end here.
+    // Whether a source has named an input in a cut.
+    bool has_captured_input() const { return has_captured_input_; }
+    bool has_begun() const { return aligner_.step_count() > 0; }
+    std::uint64_t step_count() const { return aligner_.step_count(); }
+    // The last cut of the transform that the next step waits for; null if there is none.
+    const cut* awaited_transform() const;
+    const source_cuts& history() const { return aligner_.history(); }
+    // The steps so far, and the cuts that wait for others, end here.
     std::int64_t covered(const partition_name& of) const { return offset_in(covered_, of); }
     // The topic was not loading when the records from this offset on were written.
     std::int64_t loaded_from(const partition_name& of) const { return offset_in(loaded_from_, of); }
 
   private:
     void note_ends(const cut& before, const cut& now);
+    void on_source_cut(cut_record record, const cut& before, bool follows_gap);
+    void on_transform_cut(cut_record record);
+    void forget_writer(const std::string& writer);
+    const std::string* transform_of(const std::string& topic) const;
+    cut_aligner::entry entry_of_transform(const cut& last) const;
     void collect_loading();
     void conclude();
-    void add_step(partition_offsets ends, bool is_divisible);
+    void end_catch_up();
+    void align(bool needs_step);
+    void add_step(input_step step);
 
-    std::map<std::string, cut> writers_;  // the last cut of each, without ends
-    std::shared_ptr<const topic_list> loading_ = std::make_shared<topic_list>();
-    std::shared_ptr<const topic_list> unfinished_ = loading_;
+    std::map<std::string, cut> writers_;             // the last cut of each, without ends
+    std::map<std::string, std::string> transforms_;  // the writer of each input that has one
+    shared_topics loading_ = no_topics();            // of the sources
+    shared_topics unfinished_ = no_topics();
+    policy policy_;
+    cut_aligner aligner_;
     std::deque<input_step> steps_;
     std::size_t queued_ends_ = 0;
     partition_offsets covered_;
@@ -91,14 +108,17 @@ class cut_reader {
     std::int64_t cuts_end_ = -1;
     bool may_lack_cuts_ = false;
     bool has_tables_ = false;
+    bool has_captured_input_ = false;
 
     bool is_catching_up_ = true;
     bool reads_first_cuts_ = true;  // (a)
     query wanted_ = query::none;
-    std::optional<partition_offsets> marks_;  // (b)
-    std::optional<std::int64_t> cuts_mark_;   // (c)
-    partition_offsets gathered_;              // the ends of the catch-up step
-    partition_offsets live_ends_;             // of its cuts that are younger than this reader
+    struct catch_up_ends {
+        std::optional<partition_offsets> marks;  // (b)
+        std::optional<std::int64_t> cuts_mark;   // (c)
+        partition_offsets gathered;              // of the catch-up step
+        partition_offsets live;                  // of its cuts that are younger than this reader
+    } ends_;
     std::optional<unnamed_records> unnamed_;
 };
 

@@ -35,7 +35,7 @@ bool step_schedule::is_publish_due(const input_state& input, std::int64_t now_ms
     const bool is_busy = input.has_table_step || input.has_events || input.has_unfetched_events;
     if (!unpublished_since_ms_)
         return is_busy ? is_save_due(now_ms) : now_ms - published_at_ms_ >= quiet_step_ms;
-    if (input.is_full || input.is_load_next) return true;
+    if (input.is_full || input.is_stop_next) return true;
     if (!is_busy) return now_ms - published_at_ms_ >= step_pace_ms;
     const auto intervals = input.backlog >= long_step_backlog ? long_step_intervals : 1;
     return now_ms - *unpublished_since_ms_ >= std::min(intervals * interval_ms_, step_ms_max);

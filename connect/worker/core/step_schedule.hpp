@@ -13,7 +13,7 @@ struct input_state {
     bool is_within_step = false;  // the tables are between two cuts
     bool is_loaded = false;       // as of the last cut
     bool has_table_step = false;
-    bool is_load_next = false;  // that step begins a load
+    bool is_stop_next = false;  // that step begins a load, or follows a stop
     bool awaits_cut = false;    // records of tables have arrived before their step
     bool has_events = false;    // that may be taken now
     bool has_unfetched_events = false;

@@ -27,6 +27,7 @@ constexpr std::size_t poll_count_max = 512;
 constexpr milliseconds busy_poll{5};
 // Records of tables usually arrive just before their cut, so they are asked about less often.
 constexpr std::int64_t unnamed_interval_ms = 250;
+constexpr std::int64_t trim_interval_ms = 1000;
 constexpr std::int64_t recent_ms_max = 5000;
 
 }  // namespace
@@ -35,7 +36,9 @@ cut_input::cut_input(const task_setup& setup, resume_function resume)
     : setup_(setup),
       resume_(std::move(resume)),
       topics_(setup.component->from),
-      queues_(queued_bytes_max) {}
+      queues_(queued_bytes_max) {
+    apply_policy();
+}
 
 cut_input::~cut_input() {
     if (!setup_.control->is_given_up()) return;
@@ -85,7 +88,7 @@ read_result cut_input::open(const kafka::setting_list& defaults, side_input* sid
 read_result cut_input::follow_tables(core::topic_list topics) {
     partitions assigned;
     for (const auto& [name, queue] : queues_.all()) {
-        if (!queue.is_suspended) assigned.push_back({name.first, name.second});
+        if (!queue.is_suspended && resume_) assigned.push_back({name.first, name.second});
     }
     if (std::exchange(has_cuts_topic_, false)) assigned.push_back({std::string(core::cuts_topic)});
     if (const auto stopped = consumer_->unassign(assigned); !stopped)
@@ -93,14 +96,39 @@ read_result cut_input::follow_tables(core::topic_list topics) {
     topics_ = std::move(topics);
     cuts_ = {};
     cuts_.expect_tables();
-    queues_ = core::step_queues(queued_bytes_max);
+    apply_policy();
+    queues_ = core::step_queues(resume_ ? queued_bytes_max : SIZE_MAX);
     opened_.clear();
-    for (auto* each : {&topic_ids_, &backlog_ends_, &published_.offsets})
+    for (auto* each : {&topic_ids_, &backlog_ends_})
         each->clear();
+    published_.forget();
     is_at_cuts_end_ = true;
     cuts_position_ = 0;
-    refresh_at_ms_ = 0;
+    due_.refresh_ms = 0;
     return {};
+}
+
+read_result cut_input::follow_partitions(const std::vector<core::partition_name>& assigned) {
+    auto done = follow_tables(setup_.component->from);
+    for (const auto& each : assigned) {
+        queues_.add(each, 0);
+        opened_.push_back({each.first, each.second});
+    }
+    return done;
+}
+
+void cut_input::apply_policy() {
+    cuts_.set_policy({.aligns = published_.aligns_inputs(), .outputs = outputs_of(setup_)});
+}
+
+core::cut_moment cut_input::moment_of(const core::input_step& step) const {
+    const bool follows_source = setup_.component->writes_captured_rows ||
+                                cuts_.has_captured_input() || !step.upstream->empty();
+    if (!step.moment || !follows_source || topics_.empty()) return {};
+    core::cut_moment out{.offset = *step.moment, .inputs = *step.upstream};
+    for (const auto& each : topics_)
+        core::add_topic(out.inputs, each);
+    return out;
 }
 
 bool cut_input::is_input(const std::string& topic) const {
@@ -126,13 +154,13 @@ void cut_input::on_problem(const kafka::consumer::problem& what) {
     } else if (error.kind == kind::unreachable || error.kind == kind::timed_out) {
         note_failure(error);
     } else if (!what.topic.empty() && error.code != unknown_topic_or_partition) {
-        problem_ = fmt::format("cannot read {}: {}", what.topic, error.text);
-        problem_at_ms_ = base::steady_ms();
+        problem_.note_error(fmt::format("cannot read {}: {}", what.topic, error.text),
+                            base::steady_ms());
     }
 }
 
-std::string cut_input::problem(std::int64_t waited_ms) const {
-    if (!problem_.empty() && base::steady_ms() - problem_at_ms_ < recent_ms_max) return problem_;
+std::string cut_input::problem(std::int64_t waited_ms) {
+    if (auto text = problem_.text(cuts_, base::steady_ms()); !text.empty()) return text;
     if (waited_ms <= stall_ms_max) return {};
     return fmt::format("waiting for {}: a transaction is open there, or its broker does not answer",
                        awaited());
@@ -147,7 +175,7 @@ read_result cut_input::read(milliseconds wait_max) {
     const auto has_origins = [](const auto& each) { return !each.origins.empty(); };
     if (topics_.empty() && std::ranges::none_of(setup_.component->input_sources, has_origins))
         return fetch(burst_bytes_ > 0 ? busy_wait : wait_max);
-    if (base::steady_ms() >= refresh_at_ms_) {
+    if (base::steady_ms() >= due_.refresh_ms) {
         if (const auto listed = refresh(); !listed) return std::unexpected(listed.error());
     }
     if (auto resumed = assign(queues_.resume()); !resumed) return resumed;
@@ -166,7 +194,7 @@ read_result cut_input::fetch(milliseconds wait) {
     auto& memory = *setup_.memory;
     memory.update();
     const auto bytes_max = std::min(queued_bytes_max, memory.limits().table_bytes);
-    queues_.set_bytes_max(bytes_max);
+    if (resume_) queues_.set_bytes_max(bytes_max);
     for (int polls = 0; polls < polls_max; ++polls) {
         const auto count = memory.poll(*consumer_, {.wait = wait}, poll_count_max, messages_);
         if (failed_) return std::unexpected(*failed_);
@@ -215,8 +243,10 @@ read_result cut_input::take_messages() {
     if (!suspended.empty()) {
         burst_bytes_ += queued_bytes_max;  // their records are discarded unseen
         // The queues are at their largest, so memory that other threads have freed should go.
-        const auto second = base::steady_ms() / 1000;
-        if (std::exchange(trimmed_at_s_, second) != second) base::give_back_freed_memory();
+        if (base::steady_ms() >= due_.trim_ms) {
+            due_.trim_ms = base::steady_ms() + trim_interval_ms;
+            base::give_back_freed_memory();
+        }
     }
     if (const auto stopped = consumer_->unassign(suspended); !stopped)
         return std::unexpected(may_heal(stopped.error().text));
@@ -233,8 +263,10 @@ read_result cut_input::take_cut(const kafka::message& message) {
     auto cut = core::read_cut(base::as_text(message.value.value_or(base::bytes_view())));
     core::take_changes(unwrapped_, record.writer, cut ? &cut->unwrapped : nullptr);
     if (cut) {
+        record.is_of_transform = !cut->is_of_source();
+        if (cut->is_of_source()) record.written = core::topics_of(cut->ends);
         std::erase_if(cut->ends, [this](const auto& each) { return !is_own(each.first); });
-        for (auto* list : {&cut->loading, &cut->unfinished})
+        for (auto* list : {&cut->loading, &cut->unfinished, &cut->outputs})
             std::erase_if(*list, [this](const auto& each) { return !is_input(each); });
         note_tables(record.writer, *cut);
         record.content = std::move(*cut);
@@ -278,7 +310,7 @@ void cut_input::report_cuts_end() {
 void cut_input::report_unnamed() {
     if (cuts_.is_asking()) return;
     const auto now_ms = base::steady_ms();
-    const bool includes_tables = now_ms >= unnamed_at_ms_;
+    const bool includes_tables = now_ms >= due_.unnamed_ms;
     core::cut_reader::unnamed_records found;
     for (const auto& [name, queue] : queues_.all()) {
         if (queue.records.empty()) continue;
@@ -288,7 +320,7 @@ void cut_input::report_unnamed() {
         if (!includes_tables && !queue.is_suspended && cuts_.is_named(name)) continue;
         core::raise_offset(last.order.n == 0 ? found.plain : found.ordered, name, last.offset + 1);
     }
-    if (includes_tables) unnamed_at_ms_ = now_ms + unnamed_interval_ms;
+    if (includes_tables) due_.unnamed_ms = now_ms + unnamed_interval_ms;
     if (!found.plain.empty() || !found.ordered.empty()) cuts_.on_unnamed(std::move(found));
 }
 

@@ -8,7 +8,8 @@
 #include "connect/worker/core/change_lists.hpp"
 #include "connect/worker/core/cut_reader.hpp"
 #include "connect/worker/core/step_queues.hpp"
-#include "connect/worker/topics/delivery_marks.hpp"
+#include "connect/worker/cuts/input_problem.hpp"
+#include "connect/worker/cuts/offset_publisher.hpp"
 #include "connect/worker/topics/group_reader.hpp"
 
 namespace weir::connect::worker {
@@ -35,6 +36,7 @@ class cut_input {
     // Gets new partitions with their first offsets, and sets the stored offsets or -1.
     using resume_function = std::function<read_result(std::span<weir_partition>)>;
 
+    // Without `resume`, the owner fetches the input itself, and adds it to queues().
     cut_input(const task_setup& setup, resume_function resume);
     ~cut_input();
     cut_input(const cut_input&) = delete;
@@ -47,21 +49,28 @@ class cut_input {
     // Forgets what it has read, and catches up with these topics. Without any, it reads cuts
     // only for the changes of unwrapped rows.
     read_result follow_tables(core::topic_list topics);
+    // The same for an owner that fetches these partitions.
+    read_result follow_partitions(const std::vector<core::partition_name>& assigned);
     // Fetches, waiting briefly if nothing has arrived, and asks the cluster what the cuts need.
     read_result read(milliseconds wait_max = idle_poll);
     // Adds a step to the current one, and returns the number of offsets that this adds.
     std::expected<std::int64_t, run_end> extend(const core::partition_offsets& ends);
 
     core::cut_reader& cuts() { return cuts_; }
+    const core::cut_reader& cuts() const { return cuts_; }
     core::step_queues& queues() { return queues_; }
+    const core::step_queues& queues() const { return queues_; }
+    // What the results of a transform show after this step.
+    core::cut_moment moment_of(const core::input_step& step) const;
     // The open partitions with their positions. The names are valid as long as this object.
     std::vector<weir_partition> positions() const;
     // Whether the positions have passed all that the partitions had when they were opened.
     bool is_past_backlog() const;
     // What keeps the next step from ending; empty if nothing does.
     std::string awaited() const;
-    // An error that the client has recently reported and retries, or a long wait for awaited().
-    std::string problem(std::int64_t waited_ms) const;
+    // An error that the client has recently reported and retries, or a long wait for awaited()
+    // or for another transform.
+    std::string problem(std::int64_t waited_ms);
     // Shows the owner's stored offsets in the lag metrics, and commits them to the group.
     // `note` gets a partition with its end, and returns words to append to its offset's mark.
     using note_function = std::function<std::string(const weir_partition&, std::int64_t)>;
@@ -99,6 +108,8 @@ class cut_input {
     answer refresh();
     answer open_partitions(const partitions& added);
     answer open_cuts();
+    bool find_policy();
+    void apply_policy();
     read_result check_topic_ids();
     read_result answer_queries();
     answer answer_query();
@@ -119,25 +130,21 @@ class cut_input {
     core::partition_offsets backlog_ends_;
     core::partition_offsets ends_;  // reported during the current fetch
     std::optional<run_end> failed_;
-    std::string problem_;
-    std::int64_t problem_at_ms_ = 0;
+    input_problem problem_;
 
     bool has_cuts_topic_ = false;
     bool is_at_cuts_end_ = true;
     std::size_t burst_bytes_ = 0;  // fetched since the client last had nothing
-    std::int64_t trimmed_at_s_ = 0;
     bool has_warned_ = false;
     std::int64_t cuts_position_ = 0;
-    std::int64_t refresh_at_ms_ = 0;
-    std::int64_t check_ids_at_ms_ = 0;
-    std::int64_t query_at_ms_ = 0;
-    std::int64_t unnamed_at_ms_ = 0;
-    struct group_commits {
-        delivery_marks marks;
-        core::partition_offsets offsets = {};
-        std::int64_t retry_at_ms = 0;
-    };
-    group_commits published_{.marks = delivery_marks(setup_)};
+    struct deadlines {
+        std::int64_t refresh_ms = 0;
+        std::int64_t check_ids_ms = 0;
+        std::int64_t query_ms = 0;
+        std::int64_t unnamed_ms = 0;
+        std::int64_t trim_ms = 0;
+    } due_;
+    offset_publisher published_{setup_};
 
     std::unique_ptr<kafka::consumer> cluster_;  // read_uncommitted, for high watermarks
     std::unique_ptr<kafka::group_consumer> consumer_;

@@ -17,9 +17,6 @@ constexpr milliseconds query_timeout{2000};
 constexpr std::int64_t query_backoff_ms = 20;
 constexpr std::int64_t refresh_interval_ms = 1000;
 constexpr std::int64_t id_check_interval_ms = 5000;
-// The group's offsets serve only lag tools, so they must not hold up the records.
-constexpr milliseconds publish_timeout{400};
-constexpr std::int64_t publish_backoff_ms = 3000;
 constexpr std::int16_t topic_authorization_failed = 29;
 
 core::partition_name name_of(const weir_partition& partition) {
@@ -75,7 +72,7 @@ std::optional<std::vector<kafka::topic_info>> cut_input::list_topics() {
 cut_input::answer cut_input::refresh() {
     const auto topics = list_topics();
     const bool awaits_topics = opened_.empty() && !topics_.empty();
-    refresh_at_ms_ = base::steady_ms() + (awaits_topics ? idle_poll.count() : refresh_interval_ms);
+    due_.refresh_ms = base::steady_ms() + (awaits_topics ? idle_poll.count() : refresh_interval_ms);
     if (!topics) return false;
     partitions added;
     std::size_t known_count = 0;
@@ -96,6 +93,7 @@ cut_input::answer cut_input::refresh() {
     }
     if (known_count < opened_.size() || (has_cuts_topic_ && !lists_cuts))
         return std::unexpected(may_heal("an input topic or weir-cuts was deleted; restarting"));
+    if (!resume_) return lists_cuts && !has_cuts_topic_ ? open_cuts() : true;
     if (auto same = check_topic_ids(); !same) return std::unexpected(same.error());
     if (lists_cuts && !has_cuts_topic_) {
         if (auto opened = open_cuts(); !opened || !*opened) return opened;
@@ -105,10 +103,10 @@ cut_input::answer cut_input::refresh() {
 
 // A fetch names its topic, so it may continue at the old offset in a recreated one.
 read_result cut_input::check_topic_ids() {
-    if (opened_.empty() || base::steady_ms() < check_ids_at_ms_) return {};
+    if (opened_.empty() || base::steady_ms() < due_.check_ids_ms) return {};
     auto current = positions();
     const bool is_known = set_topic_ids(setup_, current).has_value();
-    check_ids_at_ms_ = base::steady_ms() + id_check_interval_ms;
+    due_.check_ids_ms = base::steady_ms() + id_check_interval_ms;
     for (const auto& each : current) {
         const auto name = name_of(each);
         if (is_known && each.topic_id != 0 && each.topic_id != core::offset_in(topic_ids_, name))
@@ -127,7 +125,15 @@ cut_input::answer cut_input::open_cuts() {
     return true;
 }
 
+bool cut_input::find_policy() {
+    if (const auto found = published_.find_origin(*cluster_); !found)
+        return note_failure(found.error());
+    apply_policy();
+    return true;
+}
+
 cut_input::answer cut_input::open_partitions(const partitions& added) {
+    if (!added.empty() && !find_policy()) return false;
     auto starts = query(added, bound::first);
     const auto stable = starts ? query(added, bound::stable) : std::nullopt;
     if (!starts || !stable) return false;
@@ -161,7 +167,7 @@ cut_input::answer cut_input::open_partitions(const partitions& added) {
             start = given.offset;
         } else if (committed->contains(name) && start == wanted) {
             // Connect's offset must stay in the group until the destination has a later one.
-            published_.offsets[name] = start;
+            published_.assume(name, start);
             base::log_info("{}: {}-{} begins at its group's offset {}", task_name(setup_),
                            name.first, name.second, start);
         } else if (!setup_.component->start_offsets.empty() && mark > 0) {
@@ -182,10 +188,10 @@ cut_input::answer cut_input::open_partitions(const partitions& added) {
 }
 
 read_result cut_input::answer_queries() {
-    while (cuts_.wanted() != core::cut_reader::query::none && base::steady_ms() >= query_at_ms_) {
+    while (cuts_.wanted() != core::cut_reader::query::none && base::steady_ms() >= due_.query_ms) {
         const auto answered = answer_query();
         if (!answered) return std::unexpected(answered.error());
-        if (!*answered) query_at_ms_ = base::steady_ms() + query_backoff_ms;
+        if (!*answered) due_.query_ms = base::steady_ms() + query_backoff_ms;
     }
     return {};
 }
@@ -226,7 +232,7 @@ cut_input::answer cut_input::answer_query() {
 }
 
 void cut_input::publish(std::span<const weir_partition> stored, const note_function& note) {
-    std::vector<std::string> notes;
+    if (!stored.empty() && !find_policy()) return;
     core::partition_offsets read_ends;
     std::vector<partition_lag> lags;
     std::vector<kafka::group_offset> offsets;
@@ -238,25 +244,11 @@ void cut_input::publish(std::span<const weir_partition> stored, const note_funct
                                    cuts_.covered(name), core::offset_in(backlog_ends_, name)});
         lags.push_back({topic, index, end - each.offset});
         read_ends[name] = each.offset;
-        if (published_.offsets.contains(name) &&
-            core::offset_in(published_.offsets, name) == each.offset)
-            continue;
-        offsets.push_back({topic, index, each.offset, {}});
-        if (note) notes.push_back(note(each, end));
+        if (!published_.has(name, each.offset))
+            offsets.push_back({topic, index, each.offset, note ? note(each, end) : ""});
     }
     setup_.metrics->set_lags(std::move(lags));
-    if (base::steady_ms() < published_.retry_at_ms) return;
-    published_.marks.stamp(offsets, read_ends);
-    for (std::size_t index = 0; index < notes.size(); ++index)
-        offsets[index].metadata += notes[index];
-    if (const auto done = consumer_->commit(offsets, publish_timeout); !done) {
-        published_.retry_at_ms = base::steady_ms() + publish_backoff_ms;
-        if (done.error().kind == kafka::client_errc::timed_out) return;
-        base::log_info("{}: cannot commit offsets: {}", task_name(setup_), done.error().text);
-        return;
-    }
-    for (const auto& each : offsets)
-        core::raise_offset(published_.offsets, {each.topic, each.partition}, each.offset);
+    published_.commit(*consumer_, std::move(offsets), read_ends);
 }
 
 }  // namespace weir::connect::worker

@@ -1,5 +1,7 @@
 #include "connect/worker/cuts/cut_writer.hpp"
 
+#include <algorithm>
+
 #include "base/log.hpp"
 #include "base/time/clock.hpp"
 #include "connect/kafka/client_choice.hpp"
@@ -10,9 +12,12 @@ namespace weir::connect::worker {
 namespace {
 
 constexpr milliseconds delete_timeout{2000};
+// Readers see that an old moment still holds only until compaction removes the cuts after it.
+constexpr std::int64_t renewal_interval_ms = 5000;
 
 // In a transaction of the same id, which also aborts one that a killed run left open.
-kafka::client_result<void> write_tombstone(const task_setup& setup, const std::string& id) {
+kafka::client_result<void> write_tombstone(const task_setup& setup, const std::string& id,
+                                           const std::string& cut_key) {
     const auto client = make_offsets_client(setup);
     if (!client) return std::unexpected(client.error());
     const auto topic = (*client)->topic(std::string(core::cuts_topic), delete_timeout);
@@ -26,7 +31,7 @@ kafka::client_result<void> write_tombstone(const task_setup& setup, const std::s
     auto& producer = **made;
     if (auto fenced = producer.init_transactions(delete_timeout); !fenced) return fenced;
     if (auto begun = producer.begin_transaction(); !begun) return begun;
-    std::vector<std::string> keys = {id};
+    std::vector<std::string> keys = {cut_key.empty() ? id : cut_key};
     if (setup.component->kind == pipeline::component_kind::source)
         keys.insert(keys.begin(), core::changes_key(id, 0));
     // The built-in client takes a record only when it knows the topic's partitions.
@@ -52,7 +57,10 @@ void cut_writer::warn_without_cuts(const std::string& reason) const {
         task_name(setup_), reason, table_of(setup_.component->kind));
 }
 
-write_result cut_writer::open() {
+write_result cut_writer::open(std::string key) {
+    key_ = key.empty() ? out_.transactional_id() : std::move(key);
+    cut_.outputs = outputs_of(setup_);
+    if (!cut_.is_of_source()) cut_.by = "transform." + setup_.component->name;
     changes_n_ = base::wall_us();
     order_.n = static_cast<std::uint64_t>(changes_n_);
     if (out_.transactional_id().empty()) return {};
@@ -64,7 +72,8 @@ write_result cut_writer::open() {
         out_.create({.name = std::string(core::cuts_topic),
                      .configs = {{"cleanup.policy", "compact"}, {"segment.bytes", "16777216"}}});
     writes_cuts_ = made.has_value();
-    if (made || !made.error().is_denied) return made;
+    if (made) return history_.open(key_);
+    if (!made.error().is_denied) return made;
     warn_without_cuts(made.error().reason);
     return {};
 }
@@ -89,8 +98,16 @@ void cut_writer::set_unwrapped(core::unwrapped_changes changes) {
     changes_ = std::move(changes);
 }
 
+void cut_writer::set_moment(core::cut_moment now, const core::cut_reader& input) {
+    const bool is_renewal_due = base::steady_ms() - written_at_ms_ >= renewal_interval_ms;
+    const bool may_renew = is_renewal_due && !has_changed_ && !input.is_catching_up();
+    has_changed_ |= core::advance_moment(cut_.moment, std::move(now), input.history(), may_renew);
+}
+
 void cut_writer::on_delivered(const kafka::delivery& what) {
+    if (what.topic == core::cuts_topic) cut_offset_ = what.offset;
     if (!writes_cuts_ || is_collected_) return;
+    if (!cut_.is_of_source() && !std::ranges::binary_search(cut_.outputs, what.topic)) return;
     if (what.offset < 0) lacks_offsets_ = true;
     delivered_.first = what.topic;
     delivered_.second = what.partition;
@@ -130,30 +147,37 @@ write_result cut_writer::commit_changes() {
 }
 
 write_result cut_writer::commit() {
-    const bool has_cut = is_due() || !cut_.ends.empty();
+    const bool has_cut = is_cut_due() || !cut_.ends.empty();
     write_result done;
     if (has_cut) {
         // The gap makes readers ask the cluster for the offsets.
         if (std::exchange(lacks_offsets_, false)) ++order_.n;
         cut_.n = static_cast<std::int64_t>(order_.n);
-        done = send(out_.transactional_id(), cut_);
+        cut_.time_us = base::wall_us();
+        written_at_ms_ = base::steady_ms();
+        cut_offset_ = -1;
+        done = send(key_, cut_);
         order_ = {.n = order_.n + 1};
-        cut_.ends.clear();
         has_changed_ = false;
     }
     if (done) done = out_.commit();
+    if (done && has_cut) history_.add({cut_offset_, cut_});
+    cut_.ends.clear();
     if (done && are_changes_due_) done = commit_changes();
-    is_collected_ = false;
     // The transaction is lost, so the next run repeats it without a cut.
     if (has_cut && !done && done.error().is_denied) {
         setup_.history->is_cut_denied = true;
         done.error().reason.insert(0, "cannot write to weir-cuts: ");
     }
+    is_collected_ = true;
+    if (done) done = history_.commit();
+    is_collected_ = false;
     return done;
 }
 
-void delete_cut(const task_setup& setup, const std::string& transactional_id) {
-    if (const auto written = write_tombstone(setup, transactional_id); !written) {
+void delete_cut(const task_setup& setup, const std::string& transactional_id,
+                const std::string& key) {
+    if (const auto written = write_tombstone(setup, transactional_id, key); !written) {
         base::log_warn("{}: cannot delete its record in weir-cuts: {}", task_name(setup),
                        written.error().text);
     }

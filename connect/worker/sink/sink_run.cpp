@@ -396,6 +396,8 @@ run_end run_sink(const task_setup& task) {
     const auto made = plugin.create(wish);
     add(made.is_ok() ? setup.metrics->startups : setup.metrics->startup_failures);
     decoder.set_forms(wish);
+    if (wish.cuts == 0 && made.is_ok() && setup.component->aligns_inputs == true)
+        return cannot_heal("this sink does not follow cuts, so remove align_inputs");
     if (wish.cuts == 0)
         return made.is_ok() ? sink_run(setup, plugin, decoder).run(wish) : end_of(made);
     auto ended = made.is_ok() ? run_cut_sink(setup, plugin, decoder, wish) : end_of(made);

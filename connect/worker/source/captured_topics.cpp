@@ -335,12 +335,16 @@ void captured_topics::list_unwrapped_changes(const weir_batch& batch) {
 void captured_topics::take_load_details(const base::json::value& details) {
     partial_ = names_in(details["partial"]);
     unfinished_ = names_in(details["unfinished"]);
+    cuts_.set_unfinished(routed_names(unfinished_));
+}
+
+core::topic_list captured_topics::routed_names(const core::topic_list& topics) {
     core::topic_list routed;
-    for (const auto& each : unfinished_) {
+    for (const auto& each : topics) {
         const auto name = data::text_of(each);
         add_routed({&name, 1}, routed);
     }
-    cuts_.set_unfinished(std::move(routed));
+    return routed;
 }
 
 write_result captured_topics::take(const weir_batch& batch) {
@@ -351,6 +355,7 @@ write_result captured_topics::take(const weir_batch& batch) {
     }
     add_routed({batch.topics, batch.topic_count}, wanted_);
     if ((batch.flags & WEIR_BATCH_CUTS) == 0) return {};
+    if (batch.topic_count > 0) cuts_.history().add_topics(wanted_);
     if (pipeline::unwraps_rows(*setup_.component)) list_unwrapped_changes(batch);
     const auto details = table_details_in(batch);
     const auto arrived = batch.topic_count > 0 ? follow(batch, details) : suspects();
@@ -373,6 +378,7 @@ write_result captured_topics::take(const weir_batch& batch) {
     auto whole = loading_;
     for (const auto& each : partial_)
         std::erase(whole, each);
+    cuts_.history().set_reloading(routed_names(whole));
     const bool has_other_loads = ledger_.set_loading({.loading = whole,
                                                       .unfinished = unfinished_,
                                                       .now_ms = base::wall_ms(),

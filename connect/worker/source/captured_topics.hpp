@@ -41,6 +41,7 @@ class captured_topics {
 
   private:
     void add_routed(std::span<const weir_text> topics, core::topic_list& routed);
+    core::topic_list routed_names(const core::topic_list& topics);
 
     // The tables of a run's first list whose topics may have rows that the tables lack.
     struct suspects {

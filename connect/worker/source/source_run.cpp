@@ -156,6 +156,7 @@ class source_run {
 
     // A paused task keeps what it has; its unit was finished first.
     write_result rest() {
+        cuts_.history().flush_soon();
         if (auto done = commit(true); !done) return done;
         return wait_paused();
     }
@@ -405,6 +406,7 @@ class source_run {
     // what failed: then they come again.
     run_end end(run_end how) {
         if (control_.is_given_up()) return how;
+        cuts_.history().flush_soon();
         if (how.how == core::end_kind::asked && writer_.is_committable()) {
             auto done = commit(true);
             if (!done) how = done.error();

@@ -32,6 +32,14 @@ std::string transform_transactional_id(const task_setup& of) {
                        worker.empty() ? "" : "-", worker);
 }
 
+core::topic_list outputs_of(const task_setup& of) {
+    core::topic_list out;
+    for (const auto& each : of.component->routes) {
+        if (!each.to.empty()) core::add_topic(out, each.to);
+    }
+    return out;
+}
+
 // The state belongs to the group, so all of its writers must fence each other.
 std::string view_transactional_id(const std::string& group) {
     return "connect-view-" + group;

@@ -27,7 +27,8 @@ struct sink_origin {
 // What a run leaves for the next run of its task.
 struct task_history {
     bool has_taken_over = false;
-    bool is_cut_denied = false;   // of a writer of cuts
+    bool is_cut_denied = false;  // of a writer of cuts
+    bool is_history_denied = false;
     std::string trouble;          // of a cut sink or a view, until it has committed again
     std::int64_t backoff_ms = 0;  // the last one of that trouble
     // Where such a sink or a stateful transform with `start` at the end found its partitions to end
@@ -71,6 +72,8 @@ std::string task_name(const task_setup& of);
 std::string source_transactional_id(const std::string& source);
 std::string transform_transactional_id(const task_setup& of);
 std::string view_transactional_id(const std::string& group);
+// The result topics that a transform names.
+core::topic_list outputs_of(const task_setup& of);
 // The consumer group of a sink or transform.
 std::string group_of(const task_setup& of);
 // Unless the user sets client.id, this identifies the task's member in its group.

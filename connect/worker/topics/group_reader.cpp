@@ -338,6 +338,14 @@ void group_reader::resume() {
     consumer_->resume(assignments_of(progress_.assigned()));
 }
 
+void group_reader::pause(const core::partition_name& partition) {
+    consumer_->pause(assignments_of({partition}));
+}
+
+void group_reader::resume(const core::partition_name& partition) {
+    consumer_->resume(assignments_of({partition}));
+}
+
 void group_reader::pass_ends() {
     for (const auto& [partition, offset] : ends_)
         progress_.reach(partition, offset);

@@ -49,11 +49,15 @@ class group_reader {
     milliseconds idle_wait() const;
     void pause();
     void resume();
+    void pause(const core::partition_name& partition);
+    void resume(const core::partition_name& partition);
 
     core::sink_progress& progress() { return progress_; }
     // Moves partitions that were read to their end past the transaction markers there. Call it only
     // when every record that poll() returned is in progress().
     void pass_ends();
+    // Returns those ends instead, to an owner that holds records back.
+    std::map<core::partition_name, std::int64_t> take_ends() { return std::exchange(ends_, {}); }
     // How often partitions were revoked: all of them, each time.
     std::uint64_t revocations() const { return revocations_; }
     // As of the assignment, so that offsets of partitions that were lost since are rejected.

@@ -81,12 +81,14 @@ bool shares_output(const task_setup& setup, const std::string& input,
 }  // namespace
 
 replaced_rows::replaced_rows(const task_setup& setup, data::stream_transform& transform,
-                             transform_output& output, topic_writer& writer, former_rows& former)
+                             transform_output& output, topic_writer& writer, cut_gate& gate,
+                             former_rows& former)
     : setup_(setup),
       former_(former),
       transform_(dynamic_cast<data::row_retractor*>(&transform)),
       output_(output),
-      writer_(writer) {}
+      writer_(writer),
+      gate_(gate) {}
 
 read_result replaced_rows::load(const group_reader::partitions& assigned) {
     if (transform_ == nullptr && !former_.has_passed_edit()) return {};
@@ -151,6 +153,7 @@ void replaced_rows::stamp(std::vector<kafka::group_offset>& offsets) const {
                         std::max<std::int64_t>(cleared_offset, 0), outputs_word(*setup_.component));
         if (!lost_column_.empty()) each.metadata += lacks_word;
     }
+    gate_.stamp(offsets);
     former_.stamp(offsets);
 }
 
@@ -214,7 +217,8 @@ write_result replaced_rows::commit(const kafka::message& truncate,
     stamp(offsets);
     auto done = output_.send();
     if (done) done = writer_.send_offsets(member, offsets);
-    return done ? writer_.commit() : done;
+    gate_.prepare_commit();
+    return done ? gate_.commit() : done;
 }
 
 void replaced_rows::report() const {

@@ -6,6 +6,7 @@
 #pragma once
 
 #include "connect/data/row_retractor.hpp"
+#include "connect/worker/transform/cut_gate.hpp"
 #include "connect/worker/transform/former_rows.hpp"
 #include "connect/worker/transform/transform_output.hpp"
 
@@ -17,7 +18,8 @@ class replaced_rows {
   public:
     // All arguments outlive it.
     replaced_rows(const task_setup& setup, data::stream_transform& transform,
-                  transform_output& output, topic_writer& writer, former_rows& former);
+                  transform_output& output, topic_writer& writer, cut_gate& gate,
+                  former_rows& former);
 
     read_result load(const group_reader::partitions& assigned);
     // Before the records of a partition are taken.
@@ -47,6 +49,7 @@ class replaced_rows {
     data::row_retractor* transform_;  // null if it cannot take rows back
     transform_output& output_;
     topic_writer& writer_;
+    cut_gate& gate_;
     std::map<core::partition_name, note> notes_;
     std::string lost_column_;  // the cause; empty if there is none
 };

@@ -14,6 +14,7 @@
 #include "connect/worker/task/registry_wait.hpp"
 #include "connect/worker/task/task_memory.hpp"
 #include "connect/worker/topics/group_reader.hpp"
+#include "connect/worker/transform/cut_gate.hpp"
 #include "connect/worker/transform/partition_growth.hpp"
 #include "connect/worker/transform/replaced_rows.hpp"
 #include "connect/worker/transform/transform_avro.hpp"
@@ -47,9 +48,10 @@ class transform_run {
           warnings_(setup, transform),
           writer_(setup),
           output_(setup, transform, writer_),
+          gate_(setup, writer_),
           former_(setup),
           growth_(setup),
-          replaced_(setup, transform, output_, writer_, former_),
+          replaced_(setup, transform, output_, writer_, gate_, former_),
           reader_(setup, {.on_assigned = [this](const auto& all) { return assign(all); },
                           .on_revoked = [this](const auto&, bool lost) { return release(lost); }}) {
     }
@@ -66,10 +68,14 @@ class transform_run {
   private:
     // The writer comes first: it aborts what a killed run left open, which would block the reader.
     write_result begin() {
-        auto opened =
-            writer_.open({.transactional_id = transform_transactional_id(setup_),
-                          .transaction_timeout = component_.commit_interval + transaction_grace});
+        topic_writer::plan plan{
+            .transactional_id = transform_transactional_id(setup_),
+            .transaction_timeout = component_.commit_interval + transaction_grace};
+        if (component_.writes_captured_rows)
+            plan.on_delivered = [this](const auto& what) { gate_.on_delivered(what); };
+        auto opened = writer_.open(std::move(plan));
         if (opened) opened = former_.check();
+        if (opened) opened = gate_.begin(former_.first_offsets());
         if (!opened) return opened;
         control_.set_partial_trouble(former_.problem());
         for (const auto& each : component_.routes) {
@@ -84,6 +90,7 @@ class transform_run {
     read_result assign(const group_reader::partitions& all) {
         if (auto noted = former_.note_inputs(); !noted) return noted;
         growth_.note_assignment();
+        gate_.on_assigned();
         return replaced_.load(all);
     }
 
@@ -94,22 +101,29 @@ class transform_run {
                 kafka::message_batch().swap(messages_);
                 writer_.release_memory();
             }
-            const auto wait = writer_.in_transaction() ? milliseconds(1) : reader_.idle_wait();
+            auto wait = writer_.in_transaction() ? milliseconds(1) : reader_.idle_wait();
+            if (gate_.is_open()) wait = gate_.poll_wait();
             const auto count = std::min<std::size_t>(limit, poll_records_max);
             if (auto read = reader_.poll({.wait = wait}, count, messages_); !read) return read;
         }
+        if (auto passed = gate_.pass(reader_, messages_); !passed) return passed;
         if (auto done = process(); !done) return done;
-        reader_.pass_ends();
+        gate_.is_open() ? gate_.on_processed(reader_) : reader_.pass_ends();
         warnings_.log();
         if (auto kept = former_.watch_outputs(); !kept) return kept;
         if (growth_.has_old_records() && reader_.is_caught_up() && growth_.take_restart())
             return std::unexpected(
                 may_heal("an input has gained partitions; restarting to compare the rows"));
+        return is_commit_due() ? commit() : writer_.serve(milliseconds(0));
+    }
+
+    bool is_commit_due() const {
         const auto age = clock::now() - committed_at_;
-        const bool results_wait = writer_.in_transaction() && age >= commit_pace;
-        const bool is_due = age >= component_.commit_interval || uncommitted_ >= limit;
-        if (is_due || (results_wait && reader_.is_caught_up())) return commit();
-        return writer_.serve(milliseconds(0));
+        if (age >= component_.commit_interval) return true;
+        if (uncommitted_ >= setup_.history->transactions.size_max()) return true;
+        if (gate_.is_open())
+            return gate_.is_at_stop() || (age >= commit_pace && gate_.is_caught_up());
+        return writer_.in_transaction() && age >= commit_pace && reader_.is_caught_up();
     }
 
     // Stays a member of the group while paused; records that still arrive are kept.
@@ -123,6 +137,7 @@ class transform_run {
             reader_.count_lags();
         }
         reader_.resume();
+        gate_.on_resumed();
         add(metrics_.paused_us, microseconds_since(began));
         return {};
     }
@@ -205,10 +220,10 @@ class transform_run {
             offsets.push_back(
                 {.topic = partition.first, .partition = partition.second, .offset = offset});
         replaced_.stamp(offsets);
-        if (!offsets.empty() || writer_.in_transaction()) {
+        if (gate_.prepare_commit() || !offsets.empty() || writer_.in_transaction()) {
             auto done = offsets.empty() ? write_result()
                                         : writer_.send_offsets(reader_.membership(), offsets);
-            if (done) done = writer_.commit();
+            if (done) done = gate_.commit();
             is_broken_ = !done;
             add(done ? metrics_.commits : metrics_.commit_failures);
             if (!done) return done;
@@ -231,8 +246,11 @@ class transform_run {
     }
 
     write_result release(bool lost) {
-        if (!lost) return commit();
-        if (!writer_.in_transaction()) return {};
+        if (!lost || !writer_.in_transaction()) {
+            auto done = lost ? write_result() : commit();
+            gate_.on_revoked();
+            return done;
+        }
         is_broken_ = true;
         return std::unexpected(may_heal("the group gave this task's partitions to another member"));
     }
@@ -258,6 +276,7 @@ class transform_run {
     transform_warnings warnings_;
     topic_writer writer_;
     transform_output output_;
+    cut_gate gate_;
     former_rows former_;
     partition_growth growth_;
     replaced_rows replaced_;

@@ -31,7 +31,7 @@ read_result table_reader::start(std::vector<data::input_partition*> partitions) 
     core::topic_list topics;
     for (const auto* each : partitions_)
         core::add_topic(topics, each->topic);
-    loading_.reset();
+    step_ = {};
     known_tables_ = input_.known_tables();
     needs_start_ = false;
     advanced_at_ms_ = base::steady_ms();
@@ -80,7 +80,7 @@ read_result table_reader::find_roles() {
 
 // Topics that were created in advance look like empty tables until their source has written a cut.
 const std::string* table_reader::awaited_source() {
-    if (has_begun_ || !loading_) return nullptr;
+    if (has_begun_ || !step_.loading) return nullptr;
     auto& cuts = input_.cuts();
     const bool has_records =
         std::ranges::any_of(partitions_, [](const auto* each) { return each->next_offset > 0; });
@@ -94,13 +94,13 @@ const std::string* table_reader::awaited_source() {
 }
 
 void table_reader::describe(core::input_state& state) {
-    state.is_loaded =
-        partitions_.empty() || (loading_ && awaited_source() == nullptr && loading_->empty());
+    state.is_loaded = partitions_.empty() ||
+                      (step_.loading && awaited_source() == nullptr && step_.loading->empty());
     const auto& queues = input_.queues();
     const auto* next = input_.cuts().next_step();
     state.is_within_step = !queues.is_step_done();
     state.has_table_step = next != nullptr;
-    state.is_load_next = next != nullptr && !next->loading->empty();
+    state.is_stop_next = next != nullptr && (!next->loading->empty() || next->follows_stop);
     state.awaits_cut = queues.bytes() > 0;
     for (const auto& [name, queue] : queues.all()) {
         auto* known = find(name.first, name.second);
@@ -111,8 +111,8 @@ void table_reader::describe(core::input_state& state) {
     }
 }
 
-// Merges several steps. Stops before a step that starts a load, so that the results so far are
-// published first.
+// Merges several steps. Stops before a step that starts a load or follows a stop, so that the
+// results so far are published first.
 read_result table_reader::begin_steps() {
     auto& cuts = input_.cuts();
     advanced_at_ms_ = base::steady_ms();
@@ -121,12 +121,13 @@ read_result table_reader::begin_steps() {
         const auto added = input_.extend(step.ends);
         if (!added) return std::unexpected(added.error());
         count += static_cast<std::size_t>(*added);
-        if (!step.loading->empty() && (!loading_ || loading_->empty()))
+        if (!step.loading->empty() && (!step_.loading || step_.loading->empty()))
             base::log_info("{}: results wait until {} is loaded", task_name(setup_),
                            step.loading->front());
-        loading_ = std::move(step.loading);
+        step_ = std::move(step);
         const auto* next = cuts.next_step();
-        if (next == nullptr || (loading_->empty() && !next->loading->empty())) return {};
+        if (next == nullptr || (step_.loading->empty() && !next->loading->empty())) return {};
+        if (step_.loading->empty() && next->follows_stop) return {};
         if (count >= input_.queues().unfinished_count() * records_per_fetch) return {};
     }
 }

@@ -27,6 +27,8 @@ class table_reader {
     read_result begin_steps();
     // False: the step needs records that are not fetched yet.
     std::expected<bool, run_end> take();
+    // What the tables show at the current cut.
+    core::cut_moment moment() const { return input_.moment_of(step_); }
     std::string problem(std::int64_t now_ms);
 
   private:
@@ -37,8 +39,8 @@ class table_reader {
     cut_input& input_;
     record_feed& feed_;
     std::vector<data::input_partition*> partitions_;
-    std::shared_ptr<const core::topic_list> loading_;  // null before the first step
-    core::topic_list known_tables_;                    // as of start()
+    core::input_step step_;          // the latest; its lists are null before the first
+    core::topic_list known_tables_;  // as of start()
     core::record_batch batch_;
     data::arena memory_;
     bool needs_start_ = false;

@@ -40,8 +40,8 @@ view_output::view_output(const task_setup& setup, data::stateful_transform& tran
 write_result view_output::open() {
     const auto group = group_of(setup_);
     const auto on_delivered = [this](const kafka::delivery& what) {
-        if (find(what.topic) == nullptr) return;
         cuts_.on_delivered(what);
+        if (find(what.topic) == nullptr) return;
         core::raise_offset(ends_, {std::string(what.topic), what.partition}, what.offset + 1);
     };
     auto done = writer_.open({.transactional_id = view_transactional_id(group),
@@ -53,7 +53,8 @@ write_result view_output::open() {
     return done ? cuts_.open() : done;
 }
 
-void view_output::begin(const std::vector<kafka::topic_info>& topics) {
+void view_output::begin(const std::vector<kafka::topic_info>& topics,
+                        const core::cut_reader& input) {
     core::topic_list loading;
     for (const auto& each : setup_.component->routes) {
         if (find(each.to) != nullptr) continue;
@@ -61,6 +62,13 @@ void view_output::begin(const std::vector<kafka::topic_info>& topics) {
         targets_.push_back({.name = each.to, .was_missing = is_missing});
         if (is_missing || !transform_.status().has_published) core::add_topic(loading, each.to);
     }
+    // The published results show a moment, but this run does not know which.
+    core::cut_moment moment;
+    for (const auto& each : setup_.component->from) {
+        if (loading.empty() && setup_.component->writes_captured_rows)
+            core::add_topic(moment.inputs, each);
+    }
+    cuts_.set_moment(std::move(moment), input);
     cuts_.set_loading(std::move(loading));
 }
 
@@ -148,12 +156,15 @@ write_result view_output::check_ids() {
     return {};
 }
 
-write_result view_output::publish() {
+write_result view_output::publish(core::cut_moment moment, const core::cut_reader& input) {
     const auto now_us = base::wall_us();
     now_ms_ = now_us / 1000;
     const auto published = transform_.publish(now_us);
     if (!published) return std::unexpected(statement_failure(setup_, published.error()));
-    if (*published) cuts_.set_loading({});
+    if (*published) {
+        cuts_.set_loading({});
+        cuts_.set_moment(std::move(moment), input);
+    }
     std::string problem;
     const auto status = transform_.status();
     if (status.blocked) {

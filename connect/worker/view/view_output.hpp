@@ -19,7 +19,7 @@ class view_output final : public data::result_listener {
     // Fences the earlier writers of the state.
     write_result open();
     // After the restore: the next commit has a cut that lists the incomplete results.
-    void begin(const std::vector<kafka::topic_info>& topics);
+    void begin(const std::vector<kafka::topic_info>& topics, const core::cut_reader& input);
     // Creates the result topics whose kind is known, and passes their ids to the transform.
     write_result create_topics();
     // Both end the run if a result topic was deleted, so that the next run fills it again.
@@ -27,7 +27,7 @@ class view_output final : public data::result_listener {
     write_result check_ids();
 
     // Lets the transform publish, and shows what blocks it.
-    write_result publish();
+    write_result publish(core::cut_moment moment, const core::cut_reader& input);
     bool add_state(std::string_view key, std::optional<std::string_view> value);
     write_result reject(const data::topic_record& record, const data::stream_problem& problem);
     // Waits for the offsets of the results, and passes them to the transform. Only changes of the
@@ -37,6 +37,7 @@ class view_output final : public data::result_listener {
     write_result commit();
     // Of a callback or a commit.
     const write_result& outcome() const { return outcome_; }
+    history_writer& history() { return cuts_.history(); }
     topic_writer& writer() { return writer_; }
 
     bool on_result(const data::topic_record& result) override;

@@ -91,7 +91,7 @@ class view_run {
         is_open_ = true;
         find_former_name(setup_, transform_, client.cluster(), *topics);
         report();
-        output_.begin(*topics);
+        output_.begin(*topics, client.cuts());
         // A reset has changed the store already.
         return store_->has_changes() ? save() : output_.commit();
     }
@@ -152,6 +152,8 @@ class view_run {
                 return read(brief_read);
             case kind::begin_step:
                 is_at_cut_ = false;
+                // Readers wait for the new moment, also if the step has no records.
+                schedule_.on_input(base::steady_ms());
                 return input_.tables().begin_steps();
             case kind::take_rows:
                 return take_rows();
@@ -198,7 +200,7 @@ class view_run {
             if (done) done = survey_.run();
         }
         if (!done || input_.needs_start()) return done;
-        done = output_.publish();
+        done = output_.publish(input_.tables().moment(), input_.client().cuts());
         if (!done) done = std::unexpected(retry_if_misfit(std::move(done.error())));
         if (done && is_retry_ && !transform_.status().misfit) {
             is_retry_ = false;
@@ -246,6 +248,7 @@ class view_run {
 
     // Leaves no transaction open, unless its commit is held back.
     write_result finish_step() {
+        output_.history().flush_soon();
         if (input_.needs_start())
             return output_.writer().in_transaction() ? save() : write_result();
         if (!is_at_cut_) return save();

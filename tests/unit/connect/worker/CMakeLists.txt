@@ -1,6 +1,7 @@
 weir_test(worker_core_test commit_mark_test.cpp
   supervision_test.cpp offset_tracker_test.cpp sink_progress_test.cpp
-  lasting_problem_test.cpp cut_reader_test.cpp step_schedule_test.cpp memory_ledger_test.cpp
+  lasting_problem_test.cpp cut_aligner_test.cpp
+  cut_reader_test.cpp step_schedule_test.cpp memory_ledger_test.cpp
   table_topics_test.cpp row_comparison_test.cpp delete_pairs_test.cpp field_history_test.cpp
   key_form_test.cpp
   LINK weir_worker_core)

@@ -49,7 +49,7 @@ TEST(step_schedule, steps_grow_with_the_backlog) {
 
 TEST(step_schedule, publishes_before_a_load_begins) {
     EXPECT_EQ(first_time_of(step_action::publish,
-                            {.is_loaded = true, .has_table_step = true, .is_load_next = true}),
+                            {.is_loaded = true, .has_table_step = true, .is_stop_next = true}),
               0);
 }
 

@@ -1,0 +1,309 @@
+#include "cli/verbs/sql/time_travel.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <unordered_set>
+
+#include "base/text/ascii.hpp"
+#include "base/text/lists.hpp"
+#include "base/time/clock.hpp"
+#include "connect/kafka/builtin/admin.hpp"
+#include "connect/kafka/first_gap.hpp"
+#include "connect/kafka/offsets.hpp"
+#include "connect/kafka/producer.hpp"
+#include "transforms/sql/values/moment.hpp"
+
+namespace weir::cli::verbs {
+namespace {
+
+namespace kafka = connect::kafka;
+namespace sql = transforms::sql;
+
+constexpr std::chrono::milliseconds answer_timeout{5000};
+// Views usually follow their source within this time.
+constexpr std::int64_t usual_lag_us = 5'000'000;
+
+cuts::topic_list sorted(const std::vector<std::string>& topics) {
+    cuts::topic_list out;
+    for (const auto& each : topics)
+        cuts::add_topic(out, each);
+    return out;
+}
+
+std::string time_text(std::int64_t time_us) {
+    connect::data::arena memory;
+    return std::string(sql::text_of_timestamp(time_us, {.separator = 'T', .zone = "Z"}, memory));
+}
+
+std::vector<std::string> lagging(const past_moment& at, std::int64_t time_us) {
+    std::vector<std::string> out;
+    for (const auto& [name, since_us] : at.behind) {
+        if (time_us - since_us >= usual_lag_us) out.push_back(name);
+    }
+    return out;
+}
+
+// `visit` returns whether to continue.
+text_result<void> read_to_end(read_plan plan,
+                              const std::function<bool(const kafka::message&)>& visit) {
+    plan.start = start_at::beginning;
+    plan.to_end = true;
+    const auto reader = topic_reader::open(std::move(plan));
+    if (!reader) return std::unexpected(reader.error());
+    for (bool continues = true; continues && !(*reader)->at_end();) {
+        const auto came =
+            (*reader)->poll(std::chrono::milliseconds(100), 10'000,
+                            [&](const auto& each) { continues = continues && visit(each); });
+        if (!came) return std::unexpected(came.error());
+    }
+    (*reader)->close();
+    return {};
+}
+
+std::string text_of(const std::optional<base::bytes_view>& bytes) {
+    return std::string(base::as_text(bytes.value_or(base::bytes_view())));
+}
+
+}  // namespace
+
+text_result<wanted_time> parse_wanted_time(std::string_view text, std::int64_t now_us) {
+    const auto lower = base::lower(base::trim(text));
+    if (lower == "now") return wanted_time{now_us, true};
+    std::optional<__int128> time_us;
+    if (lower.ends_with("ago")) {
+        if (const auto ago = sql::read_interval(lower))
+            time_us = now_us + sql::interval_length(*ago);
+    } else if (const auto read = sql::read_moment(text, now_us)) {
+        time_us = read->utc_us();
+    }
+    if (!time_us) {
+        return std::unexpected(fmt::format(
+            "--as-of: cannot read '{}'; write now, a time such as 2026-03-01T10:00:00Z, or an "
+            "interval such as '2 hours ago'",
+            text));
+    }
+    // The clock of another machine may be slightly ahead.
+    if (*time_us > now_us + 60 * sql::second_us) {
+        return std::unexpected(
+            fmt::format("--as-of: '{}' is in the future; a time without a zone is in UTC", text));
+    }
+    return wanted_time{static_cast<std::int64_t>(std::max<__int128>(*time_us, 0))};
+}
+
+time_travel::time_travel(read_plan plan, wanted_time wanted)
+    : plan_(std::move(plan)), wanted_(wanted), history_(sorted(plan_.topics)) {}
+
+// A user of the console needs rights only on the topics of the query.
+text_result<void> time_travel::read_history() {
+    read_plan plan{.cluster = plan_.cluster, .optional_topics = {std::string(cuts::history_topic)}};
+    plan.cluster.rights = {};
+    auto done = read_to_end(plan, [this](const kafka::message& each) {
+        cut_timeline::packed_record record{.value = text_of(each.value), .header = {}};
+        for (const auto& header : each.headers()) {
+            if (header.key == cuts::history_header) record.header = text_of(header.value);
+        }
+        history_.add_record(text_of(each.key), std::move(record));
+        return true;
+    });
+    if (!done) return done;
+    std::map<std::string, std::vector<cuts::placed_cut>> recent;
+    plan.optional_topics = {std::string(cuts::cuts_topic)};
+    done = read_to_end(plan, [&](const kafka::message& each) {
+        auto& of = recent[text_of(each.key)];
+        if (auto cut = cuts::read_cut(text_of(each.value)))
+            of.push_back({each.offset, std::move(*cut)});
+        if (!each.value) of.clear();
+        return true;
+    });
+    for (auto& [writer, all] : recent) {
+        for (auto& each : all)
+            history_.add_recent(writer, std::move(each));
+    }
+    history_.finish();
+    return done;
+}
+
+text_result<void> time_travel::describe_topics() {
+    auto opened = topic_reader::open(plan_);
+    if (!opened) return std::unexpected(opened.error());
+    cluster_ = std::move(*opened);
+    const auto client = client_options_of(plan_);
+    std::vector<std::uint32_t> ids(plan_.topics.size());
+    if (kafka::builtin::supports_admin(client.settings)) {
+        const auto found = kafka::builtin::admin(client).topic_ids(plan_.topics);
+        if (!found) return std::unexpected(found.error().text);
+        ids = *found;
+    }
+    for (std::size_t index = 0; index < ids.size(); ++index) {
+        const auto rules = cluster_->client().rules_of(plan_.topics[index], answer_timeout);
+        if (!rules) return std::unexpected(rules.error().text);
+        topics_[plan_.topics[index]] = {.id = ids[index],
+                                        .is_compacted = rules->is_compacted,
+                                        .expires = rules->is_compacted && rules->has_delete_policy};
+    }
+    return {};
+}
+
+// A topic without cuts ends before its first record with a later time.
+text_result<cuts::partition_offsets> time_travel::ends_at(const past_moment& moment,
+                                                          std::int64_t time_us) {
+    const auto at_cuts = moment.ends();
+    cuts::partition_offsets out;
+    std::vector<kafka::assignment> timed;
+    for (const auto& [name, part] : cluster_->parts()) {
+        const bool has_cut = moment.topics.contains(name.first);
+        out[name] = has_cut ? cuts::offset_in(at_cuts, name) : part.end;
+        if (!has_cut && time_us != INT64_MAX)
+            timed.push_back({name.first, name.second, time_us / 1000 + 1});
+    }
+    if (timed.empty()) return out;
+    const auto found = kafka::offsets_at_times(cluster_->client(), timed, answer_timeout);
+    if (!found) return std::unexpected(found.error().text);
+    for (const auto& each : *found) {
+        auto& end = out[{each.topic, each.partition}];
+        if (each.offset >= 0) end = std::min(end, each.offset);
+    }
+    return out;
+}
+
+text_result<cuts::partition_offsets> time_travel::find_ends() {
+    auto done = describe_topics();
+    if (done) done = read_history();
+    if (!done) return std::unexpected(done.error());
+    const auto time_us = wanted_.is_now ? INT64_MAX : wanted_.time_us;
+    auto found = history_.find(time_us);
+    if (!found) {
+        tables_ = sorted(plan_.topics);
+        std::erase_if(tables_, [this](const auto& each) { return !topics_[each].is_compacted; });
+        done = describe_topics();
+        return std::unexpected(done ? refusal(found.error()) : done.error());
+    }
+    found_ = std::move(*found);
+    auto ends = ends_at(found_, time_us);
+    if (ends) ends_ = *ends;
+    return ends;
+}
+
+// Compaction leaves one record of each key, so it has not passed a key that appears twice.
+text_result<time_travel::doubtful_ends> time_travel::survey_compaction(
+    const cuts::partition_name& partition) {
+    if (const auto known = surveys_.find(partition); known != surveys_.end()) return known->second;
+    const auto range = cluster_->parts().at(partition);
+    const auto gap = kafka::find_first_gap(
+        client_options_of(plan_), {partition.first, partition.second, range.begin}, range.end);
+    if (!gap) return std::unexpected(gap.error().text);
+    doubtful_ends out(*gap, range.end);
+    if (*gap >= range.end) return surveys_[partition] = out;
+    std::unordered_set<std::size_t> keys;
+    std::int64_t last_end = range.begin;
+    const auto done = read_to_end(
+        {.cluster = plan_.cluster, .topics = {partition.first}, .partition = partition.second},
+        [&](const kafka::message& each) {
+            const auto key = base::as_text(each.key.value_or(base::bytes_view()));
+            if (each.offset >= range.end || !keys.insert(std::hash<std::string_view>()(key)).second)
+                return false;
+            last_end = each.offset + 1;
+            return true;
+        });
+    if (!done) return std::unexpected(done.error());
+    out.second = std::max(last_end, *gap);
+    return surveys_[partition] = out;
+}
+
+text_result<void> time_travel::check_partition(const past_moment& moment,
+                                               const cuts::partition_name& of, std::int64_t end,
+                                               bool is_current) {
+    const auto& topic = of.first;
+    const auto& state = topics_.at(topic);
+    const auto range = cluster_->parts().at(of);
+    const auto at = moment.topics.find(topic);
+    const bool has_cut = at != moment.topics.end();
+    const auto id = has_cut ? at->second.cut.id_of(topic) : 0;
+    if (id != 0 && state.id != 0 ? id != state.id : end > range.end)
+        return std::unexpected(topic + " was deleted and created again");
+    const bool is_table = has_cut || std::ranges::binary_search(tables_, topic);
+    if (is_table && range.begin > 0 && !state.expires) {
+        cuts::partition_offsets firsts;
+        for (const auto& [name, part] : cluster_->parts())
+            firsts[name] = part.begin;
+        if (!has_cut || !history_.has_load_since(topic, at->second, firsts))
+            return std::unexpected("retention has removed the oldest records of " + topic);
+    }
+    if (!state.is_compacted || is_current || end + 1 >= range.end) return {};
+    const auto doubtful = survey_compaction(of);
+    if (!doubtful) return std::unexpected(doubtful.error());
+    if (end <= doubtful->first || end >= doubtful->second) return {};
+    return std::unexpected("compaction has removed earlier versions of the rows of " + topic);
+}
+
+text_result<void> time_travel::check(const past_moment& moment, const cuts::partition_offsets& ends,
+                                     bool is_now) {
+    const bool is_current = is_now && lagging(moment, base::wall_us()).empty();
+    for (const auto& [name, end] : ends) {
+        if (!cluster_->parts().contains(name))
+            return std::unexpected(name.first + " was deleted and created again");
+        if (auto kept = check_partition(moment, name, end, is_current); !kept) return kept;
+    }
+    return {};
+}
+
+text_result<void> time_travel::check_records(const cuts::topic_list& tables) {
+    tables_ = tables;
+    if (auto described = describe_topics(); !described) return described;
+    const auto kept = check(found_, ends_, wanted_.is_now);
+    return kept ? kept : std::unexpected(refusal(kept.error()));
+}
+
+text_result<void> time_travel::try_time(wanted_time time) {
+    const auto time_us = time.is_now ? INT64_MAX : time.time_us;
+    const auto found = history_.find(time_us);
+    if (!found) return std::unexpected(found.error());
+    const auto ends = ends_at(*found, time_us);
+    return ends ? check(*found, *ends, time.is_now) : std::unexpected(ends.error());
+}
+
+std::string time_travel::refusal(const std::string& reason) {
+    auto failing_us = wanted_.time_us;
+    auto working_us = base::wall_us();
+    if (wanted_.is_now || !try_time({working_us})) {
+        const auto now = try_time({.is_now = true});
+        if (now && !wanted_.is_now) return reason + "; the earliest time that works is now";
+        const auto& cause = now ? reason : now.error();
+        return fmt::format("{}, so there is no earliest time that works yet; {}", cause,
+                           cause.starts_with("retention")
+                               ? "set compact = true on its source, and load the table again with "
+                                 "`weir snapshot`"
+                               : "try again when its writer has caught up");
+    }
+    while (failing_us + 1 < working_us) {
+        const auto middle_us = failing_us + (working_us - failing_us) / 2;
+        (try_time({middle_us}) ? working_us : failing_us) = middle_us;
+    }
+    return fmt::format("{}; the earliest time that works is {}", reason, time_text(working_us));
+}
+
+std::vector<std::string> time_travel::notices() const {
+    std::vector<std::string> out;
+    if (found_.time_us > 0) out.push_back("as of the cut of " + time_text(found_.time_us));
+    if (const auto behind = lagging(found_, wanted_.time_us); !behind.empty())
+        out.push_back("the later cuts have no result of " + base::join(behind, ", "));
+    if (found_.may_lack_cuts) out.emplace_back("the cuts that followed it were lost in a crash");
+    for (const auto& each : found_.apart) {
+        if (plan_.topics.size() > 1)
+            out.push_back(each + " does not follow the cuts of a source; it is read at its own");
+    }
+    for (const auto& each : plan_.topics) {
+        if (found_.topics.contains(each)) continue;
+        out.push_back(
+            fmt::format("{} has no cuts in {}, so it is read up to its first record after {}", each,
+                        cuts::history_topic, time_text(wanted_.time_us)));
+    }
+    for (const auto& [name, each] : found_.topics) {
+        if (std::ranges::binary_search(each.cut.content.unfinished, name))
+            out.push_back("the latest load of " + name + " was stopped, so it may lack rows");
+    }
+    return out;
+}
+
+}  // namespace weir::cli::verbs
