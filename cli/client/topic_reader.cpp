@@ -282,4 +282,19 @@ text_result<std::size_t> topic_reader::poll(std::chrono::milliseconds timeout,
     return count;
 }
 
+text_result<void> read_to_end(read_plan plan,
+                              const std::function<bool(const connect::kafka::message&)>& visit) {
+    plan.start = start_at::beginning;
+    plan.to_end = true;
+    const auto reader = topic_reader::open(std::move(plan));
+    if (!reader) return std::unexpected(reader.error());
+    for (bool continues = true; continues && !(*reader)->at_end();) {
+        const auto came = (*reader)->poll(
+            100ms, 10'000, [&](const auto& each) { continues = continues && visit(each); });
+        if (!came) return std::unexpected(came.error());
+    }
+    (*reader)->close();
+    return {};
+}
+
 }  // namespace weir::cli

@@ -107,6 +107,10 @@ class topic_reader {
     std::optional<std::string> failure_;
 };
 
+// Visits the records that the topics have now, until `visit` returns false.
+text_result<void> read_to_end(read_plan plan,
+                              const std::function<bool(const connect::kafka::message&)>& visit);
+
 // The error of open() for a topic that does not exist.
 std::string missing_topic_text(const std::string& topic, const cluster_access& cluster);
 // Who does not answer, and what to do about it.

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <expected>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -55,6 +56,8 @@ struct stream_definition {
     bool accepts_gaps = false;
     bool writes_avro_keys = false;
     bool writes_avro_values = false;
+    // Set by the driver: the sorted topics of each partitioned table that the SQL names.
+    std::map<std::string, std::vector<std::string>> partitions = {};
     // Set by the driver. Without a writer, the results stay JSON.
     record_registries registries = {};
     result_writer* writer = nullptr;  // outlives the transform

@@ -24,6 +24,8 @@ inline constexpr const char* views_setting = "weir.views";
 // `untruncated` lists those of them that are loaded without the truncate of the exact format.
 // `partial` lists the loading topics that may get only some of their rows, and `unfinished` those
 // whose latest load was stopped or paused. Both hold until the next such position.
+// `partitions` lists, by the topic that a partitioned table would have, those of its partitions;
+// none if one of them is not captured.
 // `truncated` has an object for each truncate event of the batch: its `topic`; `run`, which is
 // equal for truncates without a row between them; and `spares`, true if the topic has other tables.
 inline constexpr const char* table_details_partition = R"({"source":"table-details"})";

@@ -6,6 +6,7 @@ weir_library(weir_worker_core core/supervision.cpp core/offset_tracker.cpp core/
        core/commit_mark.cpp
        core/table_topics.cpp core/offset_note.cpp core/change_lists.cpp
        core/row_comparison.cpp core/sql_stamp.cpp core/key_form.cpp core/history_format.cpp
+       core/partition_lists.cpp
   LINK weir_gzip weir_base weir_json)
 weir_library(weir_worker cuts/cut_input.cpp cuts/queued_message.cpp sink/cut_sink_run.cpp
   sink/mask_watch.cpp sink/record_decoder.cpp sink/sink_reader.cpp sink/sink_run.cpp
@@ -31,6 +32,7 @@ weir_library(weir_worker cuts/cut_input.cpp cuts/queued_message.cpp sink/cut_sin
        transform/partition_growth.cpp transform/replaced_rows.cpp transform/replay_problem.cpp
        transform/row_replay.cpp transform/transform_avro.cpp transform/transform_warnings.cpp
        transform/unwrapped_remains.cpp transform/view_remains.cpp transform/view_state.cpp
+       view/partitioned_inputs.cpp
        view/output_survey.cpp view/source_changes.cpp view/view_plan.cpp view/view_topics.cpp
   LINK weir_worker_core weir_stores weir_errors weir_kafka_clients weir_plugin weir_column_types
        weir_base weir_converters weir_pipeline weir_state)

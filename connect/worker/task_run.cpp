@@ -11,6 +11,7 @@
 #include "connect/worker/task/ownership.hpp"
 #include "connect/worker/task/state_owner.hpp"
 #include "connect/worker/transform/transform_run.hpp"
+#include "connect/worker/view/partitioned_inputs.hpp"
 #include "connect/worker/view/view_run.hpp"
 
 namespace weir::connect::worker {
@@ -41,7 +42,10 @@ run_end prepare_and_run(task_setup& setup, component_hooks& hooks) {
     if (!take_over(setup)) return asked();
     if (const auto prepared = hooks.prepare(setup); !prepared.is_ok()) return end_of(prepared);
     if (setup.control->is_ending()) return asked();
-    if (kind == component_kind::transform) return run_transform(setup, run_view);
+    if (kind == component_kind::transform) {
+        const auto expanded = with_partitions(setup);
+        return expanded ? run_transform(*expanded, run_view) : expanded.error();
+    }
     return kind == component_kind::source ? run_source(setup) : run_sink(setup);
 }
 

@@ -53,7 +53,7 @@ weir_integration_tests("sync;cluster;full_only" sync_cluster)
 weir_integration_tests("sync;kafka;full_only" sync_kafka sync_cuts)
 weir_integration_tests(views
   views_tables views_cuts views_changes views_streams views_sink views_recovery views_lifecycle
-  views_history views_moments views_past)
+  views_history views_moments views_past views_partitions)
 weir_integration_tests("views;full_only" transform_edits)
 weir_integration_tests("views;herder" plan)
 weir_integration_tests("views;cluster;full_only" views_cluster)

@@ -86,5 +86,14 @@ def example_queries(page, _shop):
         assert not page.all(".callout.bad")
 
 
-SCENARIOS = [query_and_download]
+def query_at_a_time(page, shop):
+    shop.produce("visits", {"id": 1})
+    open_query(page, "SELECT count(*) FROM visits")
+    page.find("input[type=text]").send_keys("1 day ago")
+    page.click("button", "Run")
+    page.find(".callout", "visits has no cuts")
+    assert page.texts("td") == ["0"]
+
+
+SCENARIOS = [query_and_download, query_at_a_time]
 FULL_SCENARIOS = [large_and_failing_queries, example_queries]

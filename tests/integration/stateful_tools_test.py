@@ -169,8 +169,9 @@ def answers_queries(node):
              "WHERE r = 1", "id 3"),
             ("SELECT count(*) FROM clicks, tumble(ts, '1 minute') GROUP BY window_end "
              "ORDER BY window_end", "count 2 1")):
-        out = sql(query, "--csv")
+        out, _, notice = sql(query, "--csv").partition("weir sql: ")
         assert out.split() == lines.split(), (query, out)
+        assert ("--as-of now" in notice) == (lines == "count 5"), (query, notice)
     has(sql(spent, "--follow", code=2), "--follow cannot be used")
     has(sql(spent.replace("orders", "nothing"), code=1), "topic 'nothing' does not exist")
     has(sql(spent.replace("o.customer =", "uper(o.customer) ="), code=2), "upper?", "LINE 2")

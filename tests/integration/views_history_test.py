@@ -360,7 +360,7 @@ def sql_without_state_runs_once_the_output_was_deleted(views):
         restart(views)
         views.source(f"insert into items values ({90 + count}, 'a', 1)")
         views.records("sums", count)
-    assert not views.problems(view)
+    assert "undo the edit" not in views.blocked(view, "the output lacks 3 rows")
 
 
 @full_scenario
@@ -487,15 +487,6 @@ def excluded_column_returns(views):
     views.source("update items set n = 8 where id = 2")
     views.blocked(view, "weir snapshot")
     views.commit("update items set n = 9 where id = 1")
-
-
-@full_scenario
-def partitioned_table(views):
-    views.source("create table p(id int primary key) partition by range (id);"
-                 "create table p1 partition of p default; insert into p values (1)")
-    view = views.add("total", "", "select count(*) as n from p")
-    views.run()
-    views.blocked(view, "publish.via.partition.root")
 
 
 @full_scenario

@@ -22,5 +22,6 @@ weir_library(weir_views
   moved_times.cpp rebuild_rules.cpp input/time_marks.cpp plan/state_fit.cpp
   plan/window_history.cpp counted_changes.cpp
   plan/clock_planning.cpp plan/correlation.cpp plan/grouping_sets.cpp plan/join_order.cpp
+  plan/partition_planning.cpp
   plan/outer_values.cpp plan/over_planning.cpp plan/set_planning.cpp plan/subquery_tests.cpp
   LINK weir_streams)

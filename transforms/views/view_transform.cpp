@@ -228,9 +228,16 @@ data::made_stream make_view(view_definition definition) {
         definition.statements_text += sql::tree_text(each);
         const auto aliases = sql::aliases_of(each);
         for (const auto* topic : traits.topics) {
-            routes.push_back(
-                {.from = topic->name, .to = each.into, .at = topic->at, .aliases = aliases});
-            add_name(definition.topics, topic->name);
+            const auto& lists = definition.options.definition.partitions;
+            const auto listed = lists.find(topic->name);
+            for (const auto& name :
+                 listed == lists.end() ? std::vector{topic->name} : listed->second) {
+                routes.push_back(
+                    {.from = name, .to = each.into, .at = topic->at, .aliases = aliases});
+                add_name(definition.topics, name);
+                // Other partitions count as an edit.
+                if (listed != lists.end()) definition.statements_text += " " + name;
+            }
         }
     }
     if (!problems.empty()) return std::unexpected(std::move(problems));

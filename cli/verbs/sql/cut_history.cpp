@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
 
 namespace weir::cli::verbs {
 namespace {
@@ -204,6 +205,18 @@ std::expected<past_moment, std::string> cut_history::find(std::int64_t time_us) 
         describe(at, out);
         return out;
     }
+}
+
+cuts::partition_lists cut_history::partitions_at(std::int64_t time_us) {
+    std::map<std::int64_t, cuts::partition_lists> by_time;
+    for (auto& [name, each] : writers_) {
+        if (const auto cut = last_until(each, time_us))
+            by_time[cut->content.time_us] = cut->head->partitions;
+    }
+    cuts::partition_lists out;
+    for (auto& [time, lists] : std::views::reverse(by_time))
+        out.merge(lists);
+    return out;
 }
 
 // Each change of `reloading` has a record of its own.

@@ -32,6 +32,7 @@ class cut_history {
 
     // The error says why a topic has no rows for that time.
     std::expected<past_moment, std::string> find(std::int64_t time_us);
+    cuts::partition_lists partitions_at(std::int64_t time_us);
     // Whether a source has loaded all rows of the topic since these offsets, up to that cut.
     bool has_load_since(const std::string& topic, const past_moment::topic& at,
                         const cuts::partition_offsets& first_offsets);

@@ -8,11 +8,19 @@
 #include "cli/client/registry_search.hpp"
 #include "cli/client/topic_sample.hpp"
 #include "cli/verbs/local_run.hpp"
+#include "cli/verbs/sql/partitioned_tables.hpp"
 #include "connect/kafka/record_views.hpp"
 #include "transforms/views/view_transform.hpp"
 
 namespace weir::cli::verbs {
 namespace {
+
+cuts::topic_list topics_of(const connect::data::stream_transform& query) {
+    cuts::topic_list out;
+    for (const auto& each : query.routes())
+        cuts::add_topic(out, each.from);
+    return out;
+}
 
 class operator_query final : public local_run {
   public:
@@ -22,10 +30,7 @@ class operator_query final : public local_run {
           plan_{.cluster = std::move(cluster), .start = start_at::beginning, .to_end = true},
           printer_(printer),
           explains_(options.explains) {
-        for (const auto& route : transform().routes()) {
-            if (std::ranges::count(plan_.topics, route.from) == 0)
-                plan_.topics.push_back(route.from);
-        }
+        plan_.topics = topics_of(transform());
         if (options.as_of) past_.emplace(plan_, *options.as_of);
     }
 
@@ -288,13 +293,20 @@ int run_operator_query(connect::data::stream_definition definition, const broker
     auto cluster = cluster_of(broker);
     if (!cluster) return exit_usage;
     definition.registries = find_registries(broker, *cluster);
-    auto made =
-        options.explains
-            ? make_explained(definition)
-            : transforms::views::make_query(
-                  definition, {.on_columns = [&](auto columns) { printer.set_columns(columns); },
-                               .on_row = on_row,
-                               .now_us = base::wall_us()});
+    const transforms::views::query_output output{
+        .on_columns = [&](auto columns) { printer.set_columns(columns); },
+        .on_row = on_row,
+        .now_us = base::wall_us()};
+    const auto make = [&] {
+        return options.explains ? make_explained(definition)
+                                : transforms::views::make_query(definition, output);
+    };
+    auto made = make();
+    if (!made) return refuse(made.error().front());
+    auto partitions = find_partitions(*cluster, topics_of(**made), options.as_of);
+    if (!partitions) return fail("sql", partitions.error());
+    definition.partitions = std::move(*partitions);
+    if (!definition.partitions.empty()) made = make();
     if (!made) return refuse(made.error().front());
     operator_query query(std::move(*made), std::move(*cluster), printer, options);
     auto done = query.prepare();

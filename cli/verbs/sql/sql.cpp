@@ -15,6 +15,7 @@
 #include "cli/client/topic_sample.hpp"
 #include "cli/stop_signals.hpp"
 #include "cli/verbs/sql/operator_query.hpp"
+#include "cli/verbs/sql/partitioned_tables.hpp"
 #include "cli/verbs/verbs.hpp"
 #include "connect/kafka/offsets.hpp"
 #include "connect/kafka/record_views.hpp"
@@ -235,6 +236,10 @@ int run_sql(const arguments& given) {
                    .to_end = !options.follow};
     const auto registries = find_registries(options.broker, plan.cluster);
     const auto content = latest_content(plan, input, registries);
+    if (!options.follow && (!content || !content->schema)) {
+        const auto partitions = find_partitions(plan.cluster, plan.topics, {});
+        if (partitions && !partitions->empty()) return run_with_operators(options, text, printer);
+    }
     if (!content) return fail("sql", content.error());
     asked =
         query::prepare(statement, now_us, {.schema = content->schema, .input = input}, registries);

@@ -44,23 +44,6 @@ std::vector<std::string> lagging(const past_moment& at, std::int64_t time_us) {
     return out;
 }
 
-// `visit` returns whether to continue.
-text_result<void> read_to_end(read_plan plan,
-                              const std::function<bool(const kafka::message&)>& visit) {
-    plan.start = start_at::beginning;
-    plan.to_end = true;
-    const auto reader = topic_reader::open(std::move(plan));
-    if (!reader) return std::unexpected(reader.error());
-    for (bool continues = true; continues && !(*reader)->at_end();) {
-        const auto came =
-            (*reader)->poll(std::chrono::milliseconds(100), 10'000,
-                            [&](const auto& each) { continues = continues && visit(each); });
-        if (!came) return std::unexpected(came.error());
-    }
-    (*reader)->close();
-    return {};
-}
-
 std::string text_of(const std::optional<base::bytes_view>& bytes) {
     return std::string(base::as_text(bytes.value_or(base::bytes_view())));
 }
@@ -94,22 +77,25 @@ text_result<wanted_time> parse_wanted_time(std::string_view text, std::int64_t n
 time_travel::time_travel(read_plan plan, wanted_time wanted)
     : plan_(std::move(plan)), wanted_(wanted), history_(sorted(plan_.topics)) {}
 
-// A user of the console needs rights only on the topics of the query.
-text_result<void> time_travel::read_history() {
-    read_plan plan{.cluster = plan_.cluster, .optional_topics = {std::string(cuts::history_topic)}};
-    plan.cluster.rights = {};
-    auto done = read_to_end(plan, [this](const kafka::message& each) {
-        cut_timeline::packed_record record{.value = text_of(each.value), .header = {}};
-        for (const auto& header : each.headers()) {
-            if (header.key == cuts::history_header) record.header = text_of(header.value);
-        }
-        history_.add_record(text_of(each.key), std::move(record));
-        return true;
-    });
+read_plan own_topic_plan(const cluster_access& cluster, std::string_view topic) {
+    read_plan out{.cluster = cluster, .optional_topics = {std::string(topic)}};
+    out.cluster.rights = {};
+    return out;
+}
+
+text_result<void> read_history(const cluster_access& cluster, cut_history& into) {
+    auto done =
+        read_to_end(own_topic_plan(cluster, cuts::history_topic), [&](const kafka::message& each) {
+            cut_timeline::packed_record record{.value = text_of(each.value), .header = {}};
+            for (const auto& header : each.headers()) {
+                if (header.key == cuts::history_header) record.header = text_of(header.value);
+            }
+            into.add_record(text_of(each.key), std::move(record));
+            return true;
+        });
     if (!done) return done;
     std::map<std::string, std::vector<cuts::placed_cut>> recent;
-    plan.optional_topics = {std::string(cuts::cuts_topic)};
-    done = read_to_end(plan, [&](const kafka::message& each) {
+    done = read_to_end(own_topic_plan(cluster, cuts::cuts_topic), [&](const kafka::message& each) {
         auto& of = recent[text_of(each.key)];
         if (auto cut = cuts::read_cut(text_of(each.value)))
             of.push_back({each.offset, std::move(*cut)});
@@ -118,9 +104,9 @@ text_result<void> time_travel::read_history() {
     });
     for (auto& [writer, all] : recent) {
         for (auto& each : all)
-            history_.add_recent(writer, std::move(each));
+            into.add_recent(writer, std::move(each));
     }
-    history_.finish();
+    into.finish();
     return done;
 }
 
@@ -169,7 +155,7 @@ text_result<cuts::partition_offsets> time_travel::ends_at(const past_moment& mom
 
 text_result<cuts::partition_offsets> time_travel::find_ends() {
     auto done = describe_topics();
-    if (done) done = read_history();
+    if (done) done = read_history(plan_.cluster, history_);
     if (!done) return std::unexpected(done.error());
     const auto time_us = wanted_.is_now ? INT64_MAX : wanted_.time_us;
     auto found = history_.find(time_us);

@@ -15,6 +15,10 @@ struct wanted_time {
 // "now", a timestamp, or an interval with "ago". The error is a sentence.
 text_result<wanted_time> parse_wanted_time(std::string_view text, std::int64_t now_us);
 
+// For a topic of Weir. A user of the console needs rights only on the topics of the query.
+read_plan own_topic_plan(const cluster_access& cluster, std::string_view topic);
+text_result<void> read_history(const cluster_access& cluster, cut_history& into);
+
 class time_travel {
   public:
     time_travel(read_plan plan, wanted_time wanted);
@@ -37,7 +41,6 @@ class time_travel {
     // Compaction has changed nothing for an end up to the first offset, or from the second on.
     using doubtful_ends = std::pair<std::int64_t, std::int64_t>;
 
-    text_result<void> read_history();
     text_result<void> describe_topics();
     text_result<cuts::partition_offsets> ends_at(const past_moment& moment, std::int64_t time_us);
     text_result<doubtful_ends> survey_compaction(const cuts::partition_name& partition);

@@ -41,7 +41,8 @@ std::string pack_head(const history_head& head) {
         ids.push_back(value::array_of(std::vector<value>{topic, id}));
     auto text = value::object({{"version", 1},
                                {"ids", value::array_of(ids)},
-                               {"reloading", value::array_of(head.reloading)}})
+                               {"reloading", value::array_of(head.reloading)},
+                               {"partitions", json_of(head.partitions)}})
                     .dump();
     append_cut_line(text.append("\n"), head.last);
     return pack_lines(text);
@@ -54,7 +55,7 @@ std::optional<history_head> unpack_head(std::string_view packed) {
     const auto facts = value::parse(std::string_view(text).substr(0, end));
     auto last = read_cut_line(std::string_view(text).substr(end + 1));
     if (!facts || (*facts)["version"].integer() != 1 || !last) return std::nullopt;
-    history_head out{.last = std::move(*last)};
+    history_head out{.last = std::move(*last), .partitions = partitions_in((*facts)["partitions"])};
     for (const auto& each : (*facts)["ids"].items()) {
         if (each.items().size() != 2) return std::nullopt;
         out.topic_ids.emplace(each.items()[0].string(),

@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "connect/worker/core/cut_format.hpp"
+#include "connect/worker/core/partition_lists.hpp"
 
 namespace weir::connect::worker::core {
 
@@ -22,6 +23,7 @@ struct history_head {
     placed_cut last = {};  // with the ends of all partitions of the writer
     std::map<std::string, std::uint32_t, std::less<>> topic_ids = {};  // 0: not known
     topic_list reloading = {};  // the loading topics that get all rows of their table
+    partition_lists partitions = {};
 
     bool operator==(const history_head&) const = default;
 };

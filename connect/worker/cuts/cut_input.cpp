@@ -9,6 +9,7 @@
 #include "base/log.hpp"
 #include "base/memory.hpp"
 #include "base/time/clock.hpp"
+#include "connect/worker/core/partition_lists.hpp"
 #include "connect/worker/cuts/queued_message.hpp"
 #include "connect/worker/task/task_memory.hpp"
 #include "connect/worker/topics/group_offsets.hpp"
@@ -174,13 +175,13 @@ read_result cut_input::read(milliseconds wait_max) {
     const auto busy_wait = std::min(busy_poll, wait_max);
     const auto has_origins = [](const auto& each) { return !each.origins.empty(); };
     if (topics_.empty() && std::ranges::none_of(setup_.component->input_sources, has_origins))
-        return fetch(burst_bytes_ > 0 ? busy_wait : wait_max);
+        return fetch(fetched_.burst > 0 ? busy_wait : wait_max);
     if (base::steady_ms() >= due_.refresh_ms) {
         if (const auto listed = refresh(); !listed) return std::unexpected(listed.error());
     }
     if (auto resumed = assign(queues_.resume()); !resumed) return resumed;
     const bool is_busy =
-        cuts_.is_asking() || !queues_.is_step_done() || queues_.bytes() > 0 || burst_bytes_ > 0;
+        cuts_.is_asking() || !queues_.is_step_done() || queues_.bytes() > 0 || fetched_.burst > 0;
     if (auto fetched = fetch(is_busy ? busy_wait : wait_max); !fetched) return fetched;
     report_cuts_end();
     report_unnamed();
@@ -190,7 +191,7 @@ read_result cut_input::read(milliseconds wait_max) {
 // Takes what has arrived, so that a backlog gives large steps.
 read_result cut_input::fetch(milliseconds wait) {
     constexpr int polls_max = 64;
-    side_bytes_ = 0;
+    fetched_.side = 0;
     auto& memory = *setup_.memory;
     memory.update();
     const auto bytes_max = std::min(queued_bytes_max, memory.limits().table_bytes);
@@ -199,14 +200,14 @@ read_result cut_input::fetch(milliseconds wait) {
         const auto count = memory.poll(*consumer_, {.wait = wait}, poll_count_max, messages_);
         if (failed_) return std::unexpected(*failed_);
         const bool has_news = count > 0 || !ends_.empty();
-        const auto bytes_before = queues_.bytes() + side_bytes_;
+        const auto bytes_before = queues_.bytes() + fetched_.side;
         if (auto taken = take_messages(); !taken) return taken;
-        burst_bytes_ += queues_.bytes() + side_bytes_ - bytes_before;
+        fetched_.burst += queues_.bytes() + fetched_.side - bytes_before;
         const bool is_dry = !has_news && wait.count() > 0;
-        if (is_dry && std::exchange(burst_bytes_, 0) >= client_queue_kbytes * 1024 / 2)
+        if (is_dry && std::exchange(fetched_.burst, 0) >= client_queue_kbytes * 1024 / 2)
             consumer_->wake_fetchers(milliseconds(1000));
         if (!has_news || queues_.bytes() >= bytes_max / 2) break;
-        if (side_bytes_ >= side_bytes_max) break;
+        if (fetched_.side >= side_bytes_max) break;
         wait = milliseconds(0);
     }
     return {};
@@ -220,7 +221,7 @@ read_result cut_input::take_messages() {
             out = take_cut(messages_.at(index));
         auto* queue = queues_.find(name);
         if (queue == nullptr && side_ != nullptr)
-            side_bytes_ += side_->on_messages(name, messages_, begin, end);
+            fetched_.side += side_->on_messages(name, messages_, begin, end);
         if (queue == nullptr || queue->is_suspended) return;
         for (std::span rest(&messages_.at(begin), end - begin);
              !rest.empty() && !queue->is_suspended;) {
@@ -241,7 +242,7 @@ read_result cut_input::take_messages() {
     }
     ends_.clear();
     if (!suspended.empty()) {
-        burst_bytes_ += queued_bytes_max;  // their records are discarded unseen
+        fetched_.burst += queued_bytes_max;  // their records are discarded unseen
         // The queues are at their largest, so memory that other threads have freed should go.
         if (base::steady_ms() >= due_.trim_ms) {
             due_.trim_ms = base::steady_ms() + trim_interval_ms;
@@ -260,6 +261,10 @@ read_result cut_input::take_cut(const kafka::message& message) {
         .offset = message.offset,
         .writer = std::string(base::as_text(message.key.value_or(base::bytes_view()))),
         .is_recent = message.timestamp_ms > base::wall_ms() - recent_ms_max};
+    if (core::is_partitions_key(record.writer)) {
+        has_partition_news_ = true;
+        return {};
+    }
     auto cut = core::read_cut(base::as_text(message.value.value_or(base::bytes_view())));
     core::take_changes(unwrapped_, record.writer, cut ? &cut->unwrapped : nullptr);
     if (cut) {

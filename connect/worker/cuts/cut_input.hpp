@@ -83,6 +83,9 @@ class cut_input {
     const core::topic_list& known_tables() const { return known_tables_; }
     const core::change_lists& unwrapped() const { return unwrapped_; }
 
+    // Whether the partitions of a table have been listed since the last call.
+    bool take_partition_news() { return std::exchange(has_partition_news_, false); }
+
     using partitions = std::vector<kafka::assignment>;
     enum class bound : std::uint8_t { first, stable, high };
     // Nothing if the cluster does not answer.
@@ -122,7 +125,6 @@ class cut_input {
     core::topic_list known_tables_;
     core::change_lists unwrapped_;
     side_input* side_ = nullptr;
-    std::size_t side_bytes_ = 0;  // of the current fetch
     core::cut_reader cuts_;
     core::step_queues queues_;
     partitions opened_;
@@ -134,8 +136,12 @@ class cut_input {
 
     bool has_cuts_topic_ = false;
     bool is_at_cuts_end_ = true;
-    std::size_t burst_bytes_ = 0;  // fetched since the client last had nothing
+    struct fetched_bytes {
+        std::size_t burst = 0;  // since the client last had nothing
+        std::size_t side = 0;   // of the current fetch
+    } fetched_;
     bool has_warned_ = false;
+    bool has_partition_news_ = false;
     std::int64_t cuts_position_ = 0;
     struct deadlines {
         std::int64_t refresh_ms = 0;

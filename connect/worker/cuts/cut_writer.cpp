@@ -88,6 +88,12 @@ void cut_writer::set_unfinished(core::topic_list topics) {
     cut_.unfinished = std::move(topics);
 }
 
+void cut_writer::set_partitions(core::partition_lists lists) {
+    if (lists == history_.partitions()) return;
+    has_changed_ = are_partitions_due_ = true;
+    history_.set_partitions(std::move(lists));
+}
+
 void cut_writer::add_table(std::string_view topic) {
     core::add_topic(cut_.tables, topic);
     has_changed_ = true;
@@ -121,13 +127,28 @@ write_result cut_writer::collect_ends() {
     return delivered;
 }
 
-write_result cut_writer::send(const std::string& key, const core::cut& cut) {
-    const auto text = core::write_cut(cut);
+write_result cut_writer::send(const std::string& key, const std::string& text) {
     const kafka::record record{.topic = core::cuts_topic,
                                .partition = 0,
                                .key = base::as_bytes(key),
                                .value = base::as_bytes(text)};
     return out_.send({&record, 1}, 0);
+}
+
+// Before the cut, so that a view learns of a partition before it takes that step.
+write_result cut_writer::send_partitions() {
+    if (!std::exchange(are_partitions_due_, false)) return {};
+    auto lists = history_.partitions();
+    const auto bytes_max = out_.limits_of({.topic = core::cuts_topic}).bytes_max;
+    if (core::write_partitions(lists).size() > bytes_max * 3 / 4) {
+        base::log_warn(
+            "{}: its tables have too many partitions for SQL to name their parents; "
+            "raise record_bytes_max, or set publish.via.partition.root",
+            task_name(setup_));
+        for (auto& [table, topics] : lists)
+            topics.clear();
+    }
+    return send(core::partitions_key(key_), core::write_partitions(lists));
 }
 
 // Each part has its own transaction, because readers expect two offsets for each record. If the
@@ -137,7 +158,7 @@ write_result cut_writer::commit_changes() {
     std::size_t number = 0;
     for (auto& part : core::split_changes(changes_.value_or(core::unwrapped_changes()))) {
         auto done = send(core::changes_key(out_.transactional_id(), number++),
-                         {.n = changes_n_, .unwrapped = std::move(part)});
+                         core::write_cut({.n = changes_n_, .unwrapped = std::move(part)}));
         if (done) done = out_.commit();
         if (!done) return done;
     }
@@ -156,7 +177,8 @@ write_result cut_writer::commit() {
         cut_.time_us = base::wall_us();
         written_at_ms_ = base::steady_ms();
         cut_offset_ = -1;
-        done = send(key_, cut_);
+        done = send_partitions();
+        if (done) done = send(key_, core::write_cut(cut_));
         order_ = {.n = order_.n + 1};
         has_changed_ = false;
     }

@@ -26,6 +26,7 @@ class cut_writer {
 
     void set_loading(core::topic_list topics);
     void set_unfinished(core::topic_list topics);
+    void set_partitions(core::partition_lists lists);
     void add_table(std::string_view topic);
     void set_unwrapped(core::unwrapped_changes changes);
     // Of a transform. A cut becomes due unless the last one holds for this moment too.
@@ -45,7 +46,8 @@ class cut_writer {
   private:
     bool is_cut_due() const { return writes_cuts_ && (has_changed_ || are_changes_due_); }
     void warn_without_cuts(const std::string& reason) const;
-    write_result send(const std::string& key, const core::cut& cut);
+    write_result send(const std::string& key, const std::string& text);
+    write_result send_partitions();
     write_result commit_changes();
 
     const task_setup& setup_;
@@ -63,6 +65,7 @@ class cut_writer {
     bool has_loading_ = false;
     bool has_changed_ = false;
     bool are_changes_due_ = false;
+    bool are_partitions_due_ = false;
     bool is_collected_ = false;
     bool lacks_offsets_ = false;
 };

@@ -51,6 +51,11 @@ void history_writer::set_reloading(core::topic_list topics) {
     head_.reloading = std::move(topics);
 }
 
+void history_writer::set_partitions(core::partition_lists lists) {
+    if (head_.last.content.n != 0) due_at_ms_ = 0;
+    head_.partitions = std::move(lists);
+}
+
 void history_writer::add(core::placed_cut cut) {
     if (key_.empty()) return;
     auto& [offset, before] = head_.last;

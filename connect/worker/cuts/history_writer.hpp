@@ -20,6 +20,8 @@ class history_writer {
     // Topics that the writer may not write for a long time.
     void add_topics(const core::topic_list& topics);
     void set_reloading(core::topic_list topics);
+    void set_partitions(core::partition_lists lists);
+    const core::partition_lists& partitions() const { return head_.partitions; }
     // After the commit of a cut. Its offset is below 0 if it is not known.
     void add(core::placed_cut cut);
 

@@ -336,6 +336,14 @@ void captured_topics::take_load_details(const base::json::value& details) {
     partial_ = names_in(details["partial"]);
     unfinished_ = names_in(details["unfinished"]);
     cuts_.set_unfinished(routed_names(unfinished_));
+    core::partition_lists lists;
+    for (const auto& [table, topics] : core::partitions_in(details["partitions"])) {
+        const auto routed = routed_names(topics);
+        // A router may give the partitions the name of their table, or mix them with others.
+        for (const auto& name : routed_names({table}))
+            lists[name] = routed.size() == topics.size() ? routed : core::topic_list();
+    }
+    cuts_.set_partitions(std::move(lists));
 }
 
 core::topic_list captured_topics::routed_names(const core::topic_list& topics) {

@@ -8,6 +8,7 @@
 #include "base/crc32c.hpp"
 #include "base/log.hpp"
 #include "base/time/clock.hpp"
+#include "connect/worker/core/commit_mark.hpp"
 #include "connect/worker/topics/group_offsets.hpp"
 #include "connect/worker/topics/topic_patterns.hpp"
 #include "connect/worker/topics/topic_watch.hpp"
@@ -136,9 +137,12 @@ core::sql_history history_of(const task_setup& setup, const offset_list& offsets
                              std::string_view own_stamp) {
     std::vector<core::stamped_offset> stamps;
     stamps.reserve(offsets.size());
-    for (const auto& each : offsets)
-        stamps.push_back({each.offset, core::stamp_in(each.metadata),
-                          is_subscribed(each.topic, *setup.component)});
+    for (const auto& each : offsets) {
+        // A mark shows that stateful SQL has consumed the records before it.
+        const auto stamp =
+            core::is_mark(each.metadata) ? core::mixed_stamp : core::stamp_in(each.metadata);
+        stamps.push_back({each.offset, stamp, is_subscribed(each.topic, *setup.component)});
+    }
     return core::history_of(stamps, own_stamp);
 }
 

@@ -8,12 +8,14 @@
 #include "connect/worker/core/commit_mark.hpp"
 #include "connect/worker/topics/group_offsets.hpp"
 #include "connect/worker/transform/view_state.hpp"
+#include "connect/worker/view/partitioned_inputs.hpp"
 
 namespace weir::connect::worker {
 namespace {
 
 // Other components of the pipeline usually create the topics within this time.
 constexpr std::int64_t topic_wait_ms_max = 5000;
+constexpr std::int64_t partitions_pause_ms = 500;
 // A probe that gets no answer holds up the partitions of all other brokers.
 constexpr std::int64_t probe_backoff_ms = 2000;
 
@@ -79,7 +81,13 @@ read_result view_input::start() {
     if (!awaited) return std::unexpected(awaited.error());
     if (!awaited->empty()) {
         wait_for(*awaited);
-        return {};
+        if (base::steady_ms() < partitions_at_ms_) return {};
+        const auto began_ms = base::steady_ms();
+        auto same = check_partitions(setup_, client_);
+        // The check reads all cuts, so it pauses for longer than it has taken.
+        partitions_at_ms_ =
+            base::steady_ms() + partitions_pause_ms + 10 * (base::steady_ms() - began_ms);
+        return same;
     }
     waiting_since_ms_.reset();
     setup_.control->set_trouble({});
@@ -109,6 +117,7 @@ core::input_state view_input::describe(std::int64_t now_ms) {
 read_result view_input::read(milliseconds wait_max) {
     auto done = streams_.limit_fetches();
     if (done) done = client_.read(wait_max);
+    if (done && client_.take_partition_news()) done = check_partitions(setup_, client_);
     return done ? tables_.find_roles() : done;
 }
 

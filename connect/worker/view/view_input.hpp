@@ -51,6 +51,7 @@ class view_input {
     std::vector<weir_partition> committed_;
     bool needs_start_ = true;
     std::int64_t probe_at_ms_ = 0;
+    std::int64_t partitions_at_ms_ = 0;
     std::optional<std::int64_t> waiting_since_ms_;
 };
 

@@ -13,6 +13,7 @@
 #include "connect/worker/transform/view_remains.hpp"
 #include "connect/worker/transform/view_state.hpp"
 #include "connect/worker/view/output_survey.hpp"
+#include "connect/worker/view/partitioned_inputs.hpp"
 #include "connect/worker/view/view_topics.hpp"
 
 namespace weir::connect::worker {
@@ -177,7 +178,8 @@ std::string reason_of(const run_end& end) {
 std::expected<view_forecast, std::string> forecast_view(const task_setup& setup) {
     auto own = setup;
     own.history = std::make_shared<task_history>();
-    auto out = view_rehearsal(own).run();
+    const auto expanded = with_partitions(own);
+    auto out = expanded ? view_rehearsal(*expanded).run() : std::unexpected(expanded.error());
     if (out) return std::move(*out);
     if (out.error().how == core::end_kind::cannot_heal) return view_forecast{out.error().reason};
     return std::unexpected(reason_of(out.error()));

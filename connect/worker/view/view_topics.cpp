@@ -210,9 +210,8 @@ std::string view_topics::advice() const {
     for (const auto& each : setup_.component->input_sources) {
         if (!each.is_capture || !names.contains(' ' + each.topic + ',')) continue;
         return fmt::format(
-            "; if {} is a partitioned table, each partition has its own topic unless source.{} "
-            "sets "
-            "\"publish.via.partition.root\" = true",
+            "; if {} is a partitioned table, source.{} must capture it and all its partitions with "
+            "exactly_once, or set \"publish.via.partition.root\" = true",
             each.topic, each.source);
     }
     return {};

@@ -34,6 +34,7 @@ class loading_topics {
     struct load_details {
         std::vector<std::string> partial = {};
         std::vector<std::string> unfinished = {};
+        std::map<std::string, std::set<std::string>> partitions = {};
 
         bool operator==(const load_details&) const = default;
     };

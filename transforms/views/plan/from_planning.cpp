@@ -4,6 +4,7 @@
 
 #include "transforms/views/plan/conditions.hpp"
 #include "transforms/views/plan/correlation.hpp"
+#include "transforms/views/plan/partition_planning.hpp"
 #include "transforms/views/plan/scan_columns.hpp"
 #include "transforms/views/plan/select_planning.hpp"
 #include "transforms/views/plan/statement_traits.hpp"
@@ -112,6 +113,9 @@ result<void> plan_first_item(select_tree& tree, sql::select_origin origin) {
         return add_table(tree, origin, plan_expansion(tree, origin));
     }
     if (!origin.select) {
+        const auto& lists = tree.all.options.definition.partitions;
+        if (const auto found = lists.find(origin.name); found != lists.end())
+            return add_table(tree, origin, plan_partitions(tree, origin, found->second));
         tree.root = &tree.all.add_leaf(plan_kind::scan, origin.at);
         return add_table(tree, origin, bind_scan(tree.all, *tree.root, origin.name));
     }

@@ -301,7 +301,7 @@ struct plan_node {
 
     std::vector<expression> conditions;   // of a filter or a join
     std::vector<assignment> assignments;  // of compute and expand
-    slots group;                          // of an aggregate, a rank or a session
+    slots group;                          // of an aggregate, a rank or a session; a union's key
     std::vector<aggregate_plan> aggregates;
     bool requires_unique = false;  // a group with several rows is an error
     bool emits_at_close = false;
@@ -378,6 +378,13 @@ class plan {
     std::deque<result_plan> results;
     std::vector<plan_node*> roots;
     std::vector<std::string> using_names;
+    // The nulls that stand for the columns that a partition lacks.
+    struct missing_column {
+        slot place;
+        std::string name;
+        std::string topic;
+    };
+    std::vector<missing_column> missing_columns;
     // A condition may join two inputs without records, although its names were given to one.
     bool may_hide_equality = false;
 };

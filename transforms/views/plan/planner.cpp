@@ -6,6 +6,7 @@
 
 #include "transforms/views/plan/join_order.hpp"
 #include "transforms/views/plan/needs.hpp"
+#include "transforms/views/plan/partition_planning.hpp"
 #include "transforms/views/plan/relations.hpp"
 #include "transforms/views/plan/result_planning.hpp"
 #include "transforms/views/plan/statement_traits.hpp"
@@ -63,6 +64,7 @@ result<void> add_statements(plan& into, std::span<const sql::select_statement> s
     }
     auto done = check_topics(into);
     if (done) done = derive_needs(into);
+    if (done) done = check_partition_columns(into);
     if (done) warn_of_unused_options(into);
     return done;
 }

@@ -298,6 +298,11 @@ result<void> derive_union(plan& in, plan_node& node) {
                                .is_empty = left.is_empty && right.is_empty,
                                .is_certain = left.is_certain && right.is_certain,
                                .has_parameters = left.has_parameters};
+    if (!node.group.empty() && !left.is_stream && !right.is_stream) {
+        out.keys = {node.group};
+        out.key_may_repeat = true;  // if only the partitions have a primary key
+        break_ties_by_key(out);
+    }
     if (!left.window) return {};
     out.window = {.end = in.add_slot({sql::type_id::timestamptz}, "window_end", node),
                   .ends = united_bounds(node, &window_slots::ends)};

@@ -72,6 +72,14 @@ struct key_choice {
         return !out.key_columns.empty();
     }
 
+    // Such a key may repeat, so only SQL that release 96351ac has accepted gets one.
+    bool may_compute_key() const {
+        return std::ranges::none_of(all.nodes, [](const plan_node& each) {
+            return each.kind >= plan_kind::over || each.join.is_lateral ||
+                   each.join.kind == join_kind::mark;
+        });
+    }
+
     // A hash of the key that is not selected, or else of the row, with a number for each copy.
     // Events need no key, so those without one get null.
     result<void> make_up_key() {
@@ -103,7 +111,7 @@ struct key_choice {
             return choose_window_order(key);
         }
         for (const auto& key : yields.keys) {
-            if (take_computed_key(key)) return choose_window_order(key);
+            if (may_compute_key() && take_computed_key(key)) return choose_window_order(key);
         }
         return make_up_key();
     }

@@ -11,27 +11,6 @@
 namespace weir::transforms::views {
 namespace {
 
-// Both sides assign the same slot.
-result<expression> unite(select_tree& tree, plan_node& node, std::array<expression, 2> values) {
-    const sql::type types[] = {values[0].type, values[1].type};
-    const bool is_open = values[0].has_open_type() || values[1].has_open_type();
-    const auto common = sql::common_type(types);
-    if (!common)
-        return sql::refuse_types(
-            {values[1].at, fmt::format("{} types {} and {} cannot be matched", node.clause,
-                                       sql::name_of(types[0]), sql::name_of(types[1]))},
-            is_open);
-    auto out = tree.all.read(tree.all.add_slot(*common, "", node), values[0].at);
-    out.is_type_guessed = is_open;
-    for (std::size_t side = 0; side < 2; ++side) {
-        auto value =
-            tree.plain.coerce(std::move(values[side]), *common, sql::cast_context::implicit);
-        if (!value) return value;
-        node.inputs[side]->assignments.push_back({out.index, std::move(*value)});
-    }
-    return out;
-}
-
 result<planned_select> plan_side(select_tree& tree, const sql::select_statement& select,
                                  planned_select& into) {
     select_tree side(tree.all, &tree.names, tree.names.level);
@@ -82,6 +61,26 @@ result<void> compare_sides(select_tree& tree, const sql::select_statement& selec
 }
 
 }  // namespace
+
+result<expression> unite(select_tree& tree, plan_node& node, std::array<expression, 2> values) {
+    const sql::type types[] = {values[0].type, values[1].type};
+    const bool is_open = values[0].has_open_type() || values[1].has_open_type();
+    const auto common = sql::common_type(types);
+    if (!common)
+        return sql::refuse_types(
+            {values[1].at, fmt::format("{} types {} and {} cannot be matched", node.clause,
+                                       sql::name_of(types[0]), sql::name_of(types[1]))},
+            is_open);
+    auto out = tree.all.read(tree.all.add_slot(*common, "", node), values[0].at);
+    out.is_type_guessed = is_open;
+    for (std::size_t side = 0; side < 2; ++side) {
+        auto value =
+            tree.plain.coerce(std::move(values[side]), *common, sql::cast_context::implicit);
+        if (!value) return value;
+        node.inputs[side]->assignments.push_back({out.index, std::move(*value)});
+    }
+    return out;
+}
 
 result<std::vector<sql::table_column>> plan_set_operation(select_tree& tree,
                                                           const sql::select_statement& select,

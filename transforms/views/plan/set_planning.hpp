@@ -12,4 +12,7 @@ result<std::vector<sql::table_column>> plan_set_operation(select_tree& tree,
                                                           const sql::select_statement& select,
                                                           planned_select& into);
 
+// Makes the two inputs of a union, which are compute nodes, assign the same slot.
+result<expression> unite(select_tree& tree, plan_node& node, std::array<expression, 2> values);
+
 }  // namespace weir::transforms::views

@@ -127,7 +127,8 @@ class graph_world {
                 require(all.insert(each).first->second == each.second, "the inputs differ");
         }
         const auto includes_it = [&](const auto& each) { return std::ranges::includes(each, all); };
-        require(std::ranges::any_of(std::views::reverse(states_), includes_it), "the source never had this state");
+        require(std::ranges::any_of(std::views::reverse(states_), includes_it),
+                "the source never had this state");
         return all;
     }
 

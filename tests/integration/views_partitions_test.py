@@ -1,0 +1,91 @@
+"""Goal: SQL that names a partitioned table equals Postgres, although each partition has its own
+topic. Method: partitions are added, dropped and altered under running views."""
+import datetime
+
+from pipeline_process import weir
+from sync_pair import full_scenario, scenario
+from views_pipeline import bag, main, parse
+
+TABLES = """create type state as enum ('open', 'paid', 'closed');
+    create table payment(id int, month int, amount numeric(5, 2), state state,
+        primary key (id, month)) partition by range (month);
+    create table payment_1 partition of payment for values from (1) to (2);
+    create table payment_2(state state, amount numeric(5, 2), month int not null, id int not null);
+    alter table payment attach partition payment_2 for values from (2) to (3);
+    create table payment_3 partition of payment for values from (3) to (4) partition by hash (id);
+    create table payment_3a partition of payment_3 for values with (modulus 2, remainder 0);
+    create table payment_3b partition of payment_3 for values with (modulus 2, remainder 1);
+    create table payment_4 partition of payment for values from (4) to (5);
+    insert into payment select g, g % 3 + 1, g, (enum_range(null::state))[g % 2 + 1]
+    from generate_series(1, 20) g"""
+SUMS = "select month, sum(amount) as total, max(state) as last from payment group by month"
+
+
+def query(views, text, *options):
+    done = weir("sql", "--bootstrap", views.weir.address, "--json", *options, text)
+    assert done.returncode == 0, done
+    return bag(map(parse, done.stdout.splitlines()))
+
+
+@scenario
+def partitions_come_and_go(views):
+    views.source(TABLES)
+    sums = views.add("sums", "month", SUMS)
+    views.add("paid", "id month", "select * from payment where state > 'open'", stateful=True)
+    views.run()
+    views.agree()
+    views.commit("update payment set month = 1 where id < 6; delete from payment where id = 7",
+                 "insert into payment values (1, 4, 5, 'closed')",
+                 """create table payment_5 partition of payment for values from (5) to (6);
+                    insert into payment values (1, 5, 5, 'paid')""")
+    time, before = datetime.datetime.now(datetime.UTC).isoformat(), bag(views.answer(sums))
+    views.commit("drop table payment_2")
+    views.crash_weir()
+    views.commit("update payment set amount = amount + 1")
+    assert query(views, SUMS) == bag(views.answer(sums))
+    assert query(views, SUMS, "--as-of", time) == before
+
+
+@full_scenario
+def joins_and_levels(views):
+    views.source(TABLES)
+    views.add("pairs", "_key", """select a.id, a.month, b.amount from payment a
+        left join payment_3 b on b.id = a.id + 1 and b.month = 3""")
+    views.add("best", "id month", "select id, month from payment order by amount desc limit 3")
+    views.add("open", "", "select count(*) as n from payment where payment.state = 'open'")
+    views.run()
+    views.agree()
+    views.commit("update payment set month = 3, amount = 30 - id where id % 4 = 0",
+                 "alter table payment detach partition payment_1",
+                 "delete from payment")
+
+
+@full_scenario
+def added_column(views):
+    views.source(TABLES)
+    sums = views.add("sums", "month", SUMS)
+    views.run()
+    views.agree()
+    views.commit("""alter table payment add fee int;
+        insert into payment values (30, 1, 1, 'open', 3)""")
+    sums.sql = "select month, sum(fee) as fees from payment group by month"
+    views.may_fail.add("sums")
+    views.run()
+    views.blocked(sums, 'have no column "fee"')
+    done = weir("snapshot", "shop", "public.payment", "--file", views.weir.file)
+    assert done.returncode == 0, done
+    views.agree()
+
+
+@full_scenario
+def partition_that_is_not_captured(views):
+    views.source(TABLES)
+    sums = views.add("sums", "month", SUMS)
+    views.run()
+    views.agree()
+    views.capture["tables"] = ["public.*", "!public.payment_1"]
+    views.run()
+    views.blocked(sums, "must capture it and all its partitions")
+
+
+main()
