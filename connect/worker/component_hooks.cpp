@@ -8,6 +8,7 @@
 #include "connect/pipeline/mask_reach.hpp"
 #include "connect/sdk/host_settings.hpp"
 #include "connect/worker/cuts/cut_writer.hpp"
+#include "connect/worker/transform/cut_gate.hpp"
 #include "connect/worker/transform/former_rows.hpp"
 #include "connect/worker/transform/view_state.hpp"
 
@@ -118,7 +119,10 @@ call_end component_hooks::clean_up(task_setup setup, const removal& removed) {
     } else if (removed.id.kind != pipeline::component_kind::transform) {
         if (!removed.is_local && stored->has_run()) end = announce_removal(setup, removed, *stored);
     } else if (is_stateless) {
-        if (!removed.is_local) mark_removed(setup);
+        if (!removed.is_local) {
+            delete_transform_cut(setup);
+            mark_removed(setup);
+        }
     } else if (is_state_unused(stored->group)) {
         (removed.is_local ? delete_local_state : release_state)(setup, stored->group);
     }

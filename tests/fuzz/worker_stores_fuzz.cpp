@@ -4,7 +4,7 @@
 #include "connect/stores/component_store.hpp"
 #include "connect/stores/identity_store.hpp"
 #include "connect/stores/position_json.hpp"
-#include "connect/worker/core/cut_format.hpp"
+#include "connect/worker/core/history_format.hpp"
 #include "tests/fuzz/target.hpp"
 
 namespace weir::fuzz {
@@ -34,6 +34,14 @@ void try_components(std::string_view text) {
 void try_cut(std::string_view text) {
     using namespace connect::worker::core;
     if (const auto cut = read_cut(text)) require(read_cut(write_cut(*cut)) == *cut);
+    const auto packed = pack_lines(text);
+    if (const auto head = unpack_head(packed)) require(unpack_head(pack_head(*head)) == head);
+    (void)unpack_cuts(packed);
+    partition_listing listing;
+    listing.take(partitions_key("shop"), text);
+    const auto lists = listing.lists();
+    listing.take(partitions_key("shop"), write_partitions(lists));
+    require(listing.lists() == lists);
     order_buffer buffer;
     require(read_order(write_order(read_order(text), buffer)) == read_order(text));
 }
@@ -51,6 +59,10 @@ std::vector<base::bytes> seeds() {
     };
     add(position, R"(["shop",{"server":"shop","n":1.5e3}])");
     add(position, R"({"lsn":123456789,"txid":null,"tables":["a","b"]})");
+    add(cuts, R"({"version":1,"n":0,"partitions":{"p":["p2","p1"]},"outputs":["v"],"moment":3})");
+    add(cuts, R"({"version":1,"ids":[["a",7]],"reloading":["a"]})"
+              "\n"
+              R"(4 {"version":1,"n":2})");
     add(cuts, R"({"version":1,"n":17,"ends":{"a":{"0":812,"2":77},"b":{}},"loading":["b","a"]})");
     add(cuts, "1766741234000017:42");
     add(identity, R"({"version":1,"token":"5f0c1e2a","scope":"worker-9b1d44c0"})");

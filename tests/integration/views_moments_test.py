@@ -7,6 +7,7 @@ import threading
 import psycopg2
 
 from postgres_capture import component
+from reading import read_to_end
 from sync_pair import full_scenario, scenario
 from views_bank import Bank
 from views_pipeline import main
@@ -164,6 +165,45 @@ def the_wait_ends_with_the_option_or_the_writer(views):
     views.run()
     views.source(graph.bank.transfer())
     views.until(lambda: graph.read()[:2] == (2, 2), "removed writers are not waited for")
+
+
+@full_scenario
+def removed_stateless_transform_is_not_waited_for(views):
+    bank = Bank(views)
+    views.more = component("transform", "doubled", {"sql": DOUBLED, "to": "doubled"}, None)
+    views.run()
+    views.records("doubled", 50)
+    copy = views.sink("copy", {"from": ["savings", "doubled"]})
+    views.more += copy
+    views.run()
+    views.until(lambda: b"connect-transform-connect-doubled" in [
+        each.key() for each in read_to_end(views.weir.address, "weir-cuts", 1)], "its first cut")
+    views.more = copy
+    views.run()
+    views.source(bank.transfer())
+    views.until(lambda: views.target.value("select to_regclass('savings')")
+                and views.target.value("select sum(moves) from savings") == 1, "the transfer")
+
+
+@full_scenario
+def held_records_survive_a_rebalance_with_librdkafka(views):
+    views.node = 'consumer = "librdkafka"\n'
+    views.source("create table t(id int primary key, x text); insert into t values (1, '')")
+    first = views.add("first", "", "select count(*) as n from t")
+    views.more = component("transform", "copies", {"compact": True, "sql": """
+        insert into ids select id from t; insert into counts select * from first;
+        insert into lines select * from log"""}, None)
+    views.add("second", "", "select count(*) as n from ids", first.sql)
+    views.run()
+    views.agree()
+    views.turn(first, "pause", "PAUSED")
+    views.source("insert into t select g, repeat('x', 1000) from generate_series(2, 8000) g")
+    views.until(lambda: "waiting for transform.first" in views.weir.trace("copies"), "the wait")
+    views.create("log")
+    views.until(lambda: views.weir.metric("kafka_connect_sink_task_partition_count",
+                                          connector="copies") == 3, "the rebalance")
+    views.turn(first, "resume", "RUNNING")
+    views.agree()
 
 
 @full_scenario

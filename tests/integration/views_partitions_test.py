@@ -78,6 +78,36 @@ def added_column(views):
 
 
 @full_scenario
+def new_partition_while_a_view_is_paused(views):
+    views.source(TABLES)
+    counted = views.add("counted", "", "select count(*) as n from payment")
+    both = views.add("both_counts", "", "select count(*) - (select n from counted) as d from payment",
+                     "select 0 as d")
+    views.run()
+    views.agree()
+    views.turn(counted, "pause", "PAUSED")
+    views.source("""create table payment_5 partition of payment for values from (5) to (6);
+        insert into payment values (1, 5, 5, 'paid')""")
+    views.blocked(both, "waiting for transform.counted")
+    done = weir("sql", "--bootstrap", views.weir.address, "--as-of", "now", both.sql)
+    assert done.returncode == 1 and "payment_5 begins later" in done.stderr, done
+    views.turn(counted, "resume", "RUNNING")
+    views.agree()
+    assert both.values() == [{"d": 0}]
+
+
+@full_scenario
+def switch_to_the_topic_of_the_parent(views):
+    views.source(TABLES)
+    views.add("sums", "month", SUMS)
+    views.run()
+    views.agree()
+    views.capture["publish.via.partition.root"] = True
+    views.run()
+    views.commit("update payment set amount = amount + 1")
+
+
+@full_scenario
 def partition_that_is_not_captured(views):
     views.source(TABLES)
     sums = views.add("sums", "month", SUMS)

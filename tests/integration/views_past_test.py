@@ -106,6 +106,19 @@ def one_cut_for_tables_and_views(views):
 
 
 @full_scenario
+def one_change_behind_a_paused_view(views):
+    Bank(views, 5)
+    views.run()
+    views.agree()
+    views.turn(views.views["owners"], "pause", "PAUSED")
+    views.source("update savings set moves = 1 where id = 1")
+    views.agree(views.views["total"])
+    views.weir.stop()
+    views.weir.start()
+    assert rows(views, MOVES, "now") == [{"a": 0, "b": 0, "c": 0, "total": 1000}]
+
+
+@full_scenario
 def history_outlasts_the_cuts(views):
     bank = Bank(views, 5)
     views.run()

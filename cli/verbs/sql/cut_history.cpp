@@ -23,13 +23,19 @@ bool share_offsets(const past_cut& left, const past_cut& right) {
     return ids.first == ids.second || ids.first == 0 || ids.second == 0;
 }
 
-// An end that was asked from the broker lies one further, behind the transaction's marker.
-bool has_grown(const past_cut& from, const past_cut& to, const cuts::topic_list& topics) {
+bool has_grown(const past_cut& from, const past_cut& to, const cuts::topic_list& topics,
+               std::int64_t slack = 0) {
     return std::ranges::any_of(to.content.ends, [&](const auto& each) {
         const auto added = each.second - cuts::offset_in(from.content.ends, each.first);
-        const bool is_marker = added == 1 && each.second > 1 && from.record != to.record;
-        return lists(topics, each.first.first) && added != 0 && !is_marker;
+        return lists(topics, each.first.first) && (added < 0 || added > slack);
     });
+}
+
+// A view does not list a partition that it has not heard of.
+bool has_changed(const past_cut& from, const past_cut& to, const cuts::topic_list& topics) {
+    const bool has_other_partitions =
+        from.head && from.head != to.head && from.head->partitions != to.head->partitions;
+    return !topics.empty() && (has_other_partitions || has_grown(from, to, topics));
 }
 
 bool is_whole(const past_cut& result) {
@@ -91,12 +97,21 @@ std::optional<past_moment::topic> cut_history::writer_of(const std::string& topi
         if (!out || out->cut.content.time_us < cut->content.time_us) out = {name, std::move(*cut)};
     }
     if (!out) return out;
-    // The writer was removed, or has continued without a history.
     auto& writer = writers_.at(out->writer);
-    const auto* newest = writer.newest();
-    const bool has_ended = newest == nullptr || (newest->content.n != out->cut.content.n &&
-                                                 newest->content.time_us <= time_us);
-    return has_ended && !writer.next(out->cut) ? std::nullopt : out;
+    const bool is_removed = writer.newest() == nullptr && !writer.next(out->cut);
+    return is_removed ? std::nullopt : out;
+}
+
+bool cut_history::may_lack_cuts(const std::string& writer, const past_cut& last,
+                                std::int64_t time_us) {
+    auto& of = writers_.at(writer);
+    if (const auto later = of.next(last)) {
+        // The first ends of a run lie behind the markers of the last transaction.
+        return later->content.n != last.content.n + 1 && has_grown(last, *later, topics_, 1);
+    }
+    const auto* newest = of.newest();
+    return newest != nullptr && newest->content.n != last.content.n &&
+           last.content.time_us < time_us;
 }
 
 bool cut_history::was_ever_written(const std::string& topic) {
@@ -132,10 +147,10 @@ std::optional<std::int64_t> cut_history::first_change(const attempt& at, const p
                                                : each.content.time_us <= result.content.time_us;
         };
         const auto reflected = source.last(is_reflected).value_or(past_cut());
-        if (!has_grown(reflected, last, moment.inputs)) continue;
+        if (!has_changed(reflected, last, moment.inputs)) continue;
         const auto unchanged = source.last([&](const past_cut& each) {
             return is_reflected(each) || (each.content.time_us <= at.time_us &&
-                                          !has_grown(reflected, each, moment.inputs));
+                                          !has_changed(reflected, each, moment.inputs));
         });
         const auto changed = unchanged ? source.next(*unchanged) : std::nullopt;
         const auto time_us = changed ? changed->content.time_us : 1;
@@ -164,9 +179,7 @@ std::optional<past_cut> cut_history::result_at(const attempt& at, const past_mom
 void cut_history::describe(const attempt& at, past_moment& into) {
     for (const auto& [name, cut] : at.sources) {
         into.time_us = std::max(into.time_us, cut.content.time_us);
-        const auto later = writers_.at(name).next(cut);
-        into.may_lack_cuts |=
-            later && later->content.n != cut.content.n + 1 && has_grown(cut, *later, topics_);
+        into.may_lack_cuts |= may_lack_cuts(name, cut, at.time_us);
     }
     for (const auto& [name, each] : into.topics) {
         const auto& cut = each.cut.content;

@@ -16,7 +16,7 @@ struct past_moment {
     // The transforms that have no result for later cuts, with the time of the first such cut.
     std::map<std::string, std::int64_t> behind = {};
     cuts::topic_list apart = {};  // results that follow no source; at their own last cut
-    bool may_lack_cuts = false;   // a crash has lost some that have followed
+    bool may_lack_cuts = false;   // that have followed
 
     cuts::partition_offsets ends() const;
 };
@@ -47,6 +47,7 @@ class cut_history {
 
     std::optional<past_moment::topic> writer_of(const std::string& topic, std::int64_t time_us);
     bool was_ever_written(const std::string& topic);
+    bool may_lack_cuts(const std::string& writer, const past_cut& last, std::int64_t time_us);
     attempt begin_attempt(const past_moment& of, std::int64_t time_us);
     std::optional<std::int64_t> first_change(const attempt& at, const past_cut& result);
     std::optional<past_cut> result_at(const attempt& at, const past_moment::topic& from);

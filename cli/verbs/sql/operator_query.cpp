@@ -25,13 +25,14 @@ cuts::topic_list topics_of(const connect::data::stream_transform& query) {
 class operator_query final : public local_run {
   public:
     operator_query(std::unique_ptr<connect::data::stream_transform> query, cluster_access cluster,
-                   query_printer& printer, const operator_options& options)
+                   query_printer& printer, const operator_options& options,
+                   cuts::partition_lists partitions)
         : local_run(std::move(query)),
           plan_{.cluster = std::move(cluster), .start = start_at::beginning, .to_end = true},
           printer_(printer),
           explains_(options.explains) {
         plan_.topics = topics_of(transform());
-        if (options.as_of) past_.emplace(plan_, *options.as_of);
+        if (options.as_of) past_.emplace(plan_, *options.as_of, std::move(partitions));
     }
 
     // Finds the partitions, their ends and the newest types. An error is one of the query; the
@@ -308,7 +309,8 @@ int run_operator_query(connect::data::stream_definition definition, const broker
     definition.partitions = std::move(*partitions);
     if (!definition.partitions.empty()) made = make();
     if (!made) return refuse(made.error().front());
-    operator_query query(std::move(*made), std::move(*cluster), printer, options);
+    operator_query query(std::move(*made), std::move(*cluster), printer, options,
+                         definition.partitions);
     auto done = query.prepare();
     if (done) done = query.run();
     if (!done && done.error().is_of_registry) return fail("sql", done.error().problem.reason);

@@ -16,14 +16,16 @@ text_result<cuts::partition_lists> find_partitions(const cluster_access& cluster
     cuts::partition_lists out;
     if (names.empty()) return out;
     const bool is_past = as_of && !as_of->is_now;
+    cuts::partition_listing listing;
     // A login that may not read these lists gets the message for a missing topic.
-    (void)read_to_end(
-        own_topic_plan(cluster, cuts::cuts_topic), [&](const connect::kafka::message& each) {
-            if (each.key && each.value)
-                cuts::take_partitions(out, base::as_text(*each.key), base::as_text(*each.value));
-            return true;
-        });
-    if (is_past && !out.empty()) {
+    (void)read_to_end(own_topic_plan(cluster, cuts::cuts_topic),
+                      [&](const connect::kafka::message& each) {
+                          if (each.key && each.value)
+                              listing.take(base::as_text(*each.key), base::as_text(*each.value));
+                          return true;
+                      });
+    out = listing.lists();
+    if (is_past) {
         cut_history history({});
         if (auto read = read_history(cluster, history); !read) return std::unexpected(read.error());
         for (auto& [table, topics] : history.partitions_at(as_of->time_us))

@@ -74,8 +74,11 @@ text_result<wanted_time> parse_wanted_time(std::string_view text, std::int64_t n
     return wanted_time{static_cast<std::int64_t>(std::max<__int128>(*time_us, 0))};
 }
 
-time_travel::time_travel(read_plan plan, wanted_time wanted)
-    : plan_(std::move(plan)), wanted_(wanted), history_(sorted(plan_.topics)) {}
+time_travel::time_travel(read_plan plan, wanted_time wanted, cuts::partition_lists partitions)
+    : plan_(std::move(plan)),
+      wanted_(wanted),
+      partitions_(std::move(partitions)),
+      history_(sorted(plan_.topics)) {}
 
 read_plan own_topic_plan(const cluster_access& cluster, std::string_view topic) {
     read_plan out{.cluster = cluster, .optional_topics = {std::string(topic)}};
@@ -182,18 +185,15 @@ text_result<time_travel::doubtful_ends> time_travel::survey_compaction(
     doubtful_ends out(*gap, range.end);
     if (*gap >= range.end) return surveys_[partition] = out;
     std::unordered_set<std::size_t> keys;
-    std::int64_t last_end = range.begin;
     const auto done = read_to_end(
         {.cluster = plan_.cluster, .topics = {partition.first}, .partition = partition.second},
         [&](const kafka::message& each) {
             const auto key = base::as_text(each.key.value_or(base::bytes_view()));
-            if (each.offset >= range.end || !keys.insert(std::hash<std::string_view>()(key)).second)
-                return false;
-            last_end = each.offset + 1;
-            return true;
+            const bool is_first = keys.insert(std::hash<std::string_view>()(key)).second;
+            if (!is_first) out.second = std::min(out.second, each.offset);
+            return is_first && each.offset < range.end;
         });
     if (!done) return std::unexpected(done.error());
-    out.second = std::max(last_end, *gap);
     return surveys_[partition] = out;
 }
 
@@ -209,7 +209,9 @@ text_result<void> time_travel::check_partition(const past_moment& moment,
     if (id != 0 && state.id != 0 ? id != state.id : end > range.end)
         return std::unexpected(topic + " was deleted and created again");
     const bool is_table = has_cut || std::ranges::binary_search(tables_, topic);
-    if (is_table && range.begin > 0 && !state.expires) {
+    // The results of old windows are meant to expire.
+    const bool may_expire = state.expires && !(has_cut && at->second.cut.content.is_of_source());
+    if (is_table && range.begin > 0 && !may_expire) {
         cuts::partition_offsets firsts;
         for (const auto& [name, part] : cluster_->parts())
             firsts[name] = part.begin;
@@ -219,13 +221,21 @@ text_result<void> time_travel::check_partition(const past_moment& moment,
     if (!state.is_compacted || is_current || end + 1 >= range.end) return {};
     const auto doubtful = survey_compaction(of);
     if (!doubtful) return std::unexpected(doubtful.error());
-    if (end <= doubtful->first || end >= doubtful->second) return {};
+    // A transaction marker follows the end.
+    if (end <= doubtful->first || end + 1 >= doubtful->second) return {};
     return std::unexpected("compaction has removed earlier versions of the rows of " + topic);
 }
 
 text_result<void> time_travel::check(const past_moment& moment, const cuts::partition_offsets& ends,
                                      bool is_now) {
     const bool is_current = is_now && lagging(moment, base::wall_us()).empty();
+    for (const auto& [table, topics] : partitions_) {
+        const auto at = moment.topics.find(topics.front());
+        if (at == moment.topics.end()) continue;
+        const auto& listed = at->second.cut.head->partitions;
+        if (!listed.contains(table) || listed.at(table) != topics)
+            return std::unexpected(table + " had other partitions at the last common cut");
+    }
     for (const auto& [name, end] : ends) {
         if (!cluster_->parts().contains(name))
             return std::unexpected(name.first + " was deleted and created again");
@@ -237,7 +247,9 @@ text_result<void> time_travel::check(const past_moment& moment, const cuts::part
 text_result<void> time_travel::check_records(const cuts::topic_list& tables) {
     tables_ = tables;
     if (auto described = describe_topics(); !described) return described;
-    const auto kept = check(found_, ends_, wanted_.is_now);
+    // Compaction cannot have passed the present within a moment.
+    const bool is_recent = wanted_.is_now && base::wall_us() - wanted_.time_us < usual_lag_us;
+    const auto kept = check(found_, ends_, is_recent);
     return kept ? kept : std::unexpected(refusal(kept.error()));
 }
 
@@ -274,7 +286,8 @@ std::vector<std::string> time_travel::notices() const {
     if (found_.time_us > 0) out.push_back("as of the cut of " + time_text(found_.time_us));
     if (const auto behind = lagging(found_, wanted_.time_us); !behind.empty())
         out.push_back("the later cuts have no result of " + base::join(behind, ", "));
-    if (found_.may_lack_cuts) out.emplace_back("the cuts that followed it were lost in a crash");
+    if (found_.may_lack_cuts)
+        out.emplace_back("the cuts that followed it are missing from __weir-history");
     for (const auto& each : found_.apart) {
         if (plan_.topics.size() > 1)
             out.push_back(each + " does not follow the cuts of a source; it is read at its own");

@@ -21,7 +21,8 @@ text_result<void> read_history(const cluster_access& cluster, cut_history& into)
 
 class time_travel {
   public:
-    time_travel(read_plan plan, wanted_time wanted);
+    // `partitions` are those that the query reads in place of their tables.
+    time_travel(read_plan plan, wanted_time wanted, cuts::partition_lists partitions);
 
     // The ends of the partitions at that time.
     text_result<cuts::partition_offsets> find_ends();
@@ -36,7 +37,7 @@ class time_travel {
     struct topic_state {
         std::uint32_t id = 0;
         bool is_compacted = false;
-        bool expires = false;  // by design: it is compacted, and has retention too
+        bool expires = false;  // it is compacted, and has retention too
     };
     // Compaction has changed nothing for an end up to the first offset, or from the second on.
     using doubtful_ends = std::pair<std::int64_t, std::int64_t>;
@@ -53,6 +54,7 @@ class time_travel {
 
     read_plan plan_;
     wanted_time wanted_;
+    cuts::partition_lists partitions_;
     cut_history history_;
     past_moment found_;
     cuts::partition_offsets ends_;

@@ -36,7 +36,8 @@ void cut_reader::set_policy(policy wanted) {
 
 void cut_reader::on_cut(cut_record record) {
     // A cut and its transaction marker take two offsets.
-    if (record.offset > 2 * cut_count_++ || !record.content) may_lack_cuts_ = true;
+    if (record.offset > gapless_offset_ || !record.content) may_lack_cuts_ = true;
+    gapless_offset_ += 2;
     const auto [known, is_first] = writers_.try_emplace(record.writer);
     const bool follows_gap =
         is_first || !record.content || record.content->n - 1 != known->second.n;
@@ -64,7 +65,10 @@ void cut_reader::on_cut(cut_record record) {
     auto ends = std::exchange(now.ends, {});
     const auto before = std::exchange(known->second, now);
     now.ends = std::move(ends);
-    if (before.outputs != now.outputs) forget_writer(record.writer);
+    if (before.outputs != now.outputs) {
+        forget_writer(record.writer);
+        collect_loading();  // the view of an earlier release has counted as a source
+    }
     if (record.is_of_transform) {
         on_transform_cut(std::move(record));
     } else {
@@ -166,7 +170,7 @@ void cut_reader::collect_loading() {
 void cut_reader::on_cuts_end(std::int64_t offset) {
     cuts_end_ = offset;
     if (!std::exchange(reads_first_cuts_, false)) return conclude();
-    if (offset > 2 * cut_count_) may_lack_cuts_ = true;
+    if (offset > gapless_offset_) may_lack_cuts_ = true;
     // Input that has never had a cut needs no marks, so its backlog is not one step.
     wanted_ = has_tables_ || may_lack_cuts_ ? query::input_marks : query::cuts_mark;
 }

@@ -31,6 +31,8 @@ class cut_reader {
         topic_list written = {};  // by a source, also outside the reader's input
     };
     void on_cut(cut_record record);
+    // A record that shares its transaction with a cut.
+    void on_list() { ++gapless_offset_; }
     // All cuts below `offset` were passed, and the topic had no later one. A position in the middle
     // would not do: only a later cut shows that compaction removed an earlier one.
     void on_cuts_end(std::int64_t offset);
@@ -104,7 +106,7 @@ class cut_reader {
     partition_offsets covered_;
     partition_offsets named_;  // since cuts were last missing
     partition_offsets loaded_from_;
-    std::int64_t cut_count_ = 0;
+    std::int64_t gapless_offset_ = 0;  // of the next record, if none is missing
     std::int64_t cuts_end_ = -1;
     bool may_lack_cuts_ = false;
     bool has_tables_ = false;

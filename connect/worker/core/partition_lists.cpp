@@ -40,14 +40,18 @@ std::string write_partitions(const partition_lists& lists) {
         .dump();
 }
 
-bool take_partitions(partition_lists& lists, std::string_view key, std::string_view value) {
-    if (!is_partitions_key(key)) return false;
-    const auto parsed = base::json::value::parse(value);
-    bool has_changed = false;
-    for (auto& [table, topics] :
-         parsed ? partitions_in((*parsed)["partitions"]) : partition_lists())
-        has_changed |= std::exchange(lists[table], topics) != topics;
-    return has_changed;
+void partition_listing::take(std::string_view key, std::string_view value) {
+    if (!is_partitions_key(key)) return;
+    std::erase_if(by_key_, [&](const auto& each) { return each.first == key; });
+    if (const auto parsed = base::json::value::parse(value))
+        by_key_.emplace(by_key_.begin(), key, partitions_in((*parsed)["partitions"]));
+}
+
+partition_lists partition_listing::lists() const {
+    partition_lists out;
+    for (const auto& [key, lists] : by_key_)
+        out.insert(lists.begin(), lists.end());
+    return out;
 }
 
 }  // namespace weir::connect::worker::core

@@ -17,8 +17,17 @@ using partition_lists = std::map<std::string, std::vector<std::string>>;
 std::string partitions_key(std::string_view writer);
 bool is_partitions_key(std::string_view key);
 std::string write_partitions(const partition_lists& lists);
-// Takes any record of weir-cuts. Returns whether it has changed a list.
-bool take_partitions(partition_lists& lists, std::string_view key, std::string_view value);
+
+// The latest lists of all sources.
+class partition_listing {
+  public:
+    // Takes any record of weir-cuts.
+    void take(std::string_view key, std::string_view value);
+    partition_lists lists() const;
+
+  private:
+    std::vector<std::pair<std::string, partition_lists>> by_key_;  // the latest first
+};
 
 base::json::value json_of(const partition_lists& lists);
 partition_lists partitions_in(const base::json::value& object);

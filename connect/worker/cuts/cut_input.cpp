@@ -263,6 +263,7 @@ read_result cut_input::take_cut(const kafka::message& message) {
         .is_recent = message.timestamp_ms > base::wall_ms() - recent_ms_max};
     if (core::is_partitions_key(record.writer)) {
         has_partition_news_ = true;
+        cuts_.on_list();
         return {};
     }
     auto cut = core::read_cut(base::as_text(message.value.value_or(base::bytes_view())));

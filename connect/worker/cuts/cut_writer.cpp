@@ -68,12 +68,13 @@ write_result cut_writer::open(std::string key) {
         warn_without_cuts("access is denied");
         return {};
     }
-    auto made =
-        out_.create({.name = std::string(core::cuts_topic),
-                     .configs = {{"cleanup.policy", "compact"}, {"segment.bytes", "16777216"}}});
+    auto made = out_.create({.name = std::string(core::cuts_topic),
+                             .configs = {{"cleanup.policy", "compact"},
+                                         {"segment.bytes", "16777216"},
+                                         {"min.compaction.lag.ms", history_writer::copy_lag_ms}}});
     writes_cuts_ = made.has_value();
-    if (made) return history_.open(key_);
-    if (!made.error().is_denied) return made;
+    if (made) history_.open(key_);
+    if (made || !made.error().is_denied) return made;
     warn_without_cuts(made.error().reason);
     return {};
 }
@@ -90,8 +91,8 @@ void cut_writer::set_unfinished(core::topic_list topics) {
 
 void cut_writer::set_partitions(core::partition_lists lists) {
     if (lists == history_.partitions()) return;
-    has_changed_ = are_partitions_due_ = true;
     history_.set_partitions(std::move(lists));
+    repeat_partitions();
 }
 
 void cut_writer::add_table(std::string_view topic) {
@@ -171,8 +172,9 @@ write_result cut_writer::commit() {
     const bool has_cut = is_cut_due() || !cut_.ends.empty();
     write_result done;
     if (has_cut) {
-        // The gap makes readers ask the cluster for the offsets.
-        if (std::exchange(lacks_offsets_, false)) ++order_.n;
+        // A gap makes readers ask the cluster for the offsets. It also counts as a change of all
+        // tables, for views that do not know a new partition yet.
+        if (std::exchange(lacks_offsets_, false) || are_partitions_due_) ++order_.n;
         cut_.n = static_cast<std::int64_t>(order_.n);
         cut_.time_us = base::wall_us();
         written_at_ms_ = base::steady_ms();

@@ -27,6 +27,8 @@ class cut_writer {
     void set_loading(core::topic_list topics);
     void set_unfinished(core::topic_list topics);
     void set_partitions(core::partition_lists lists);
+    // Writes the lists even if they are empty, to replace those of an earlier run.
+    void repeat_partitions() { has_changed_ = are_partitions_due_ = true; }
     void add_table(std::string_view topic);
     void set_unwrapped(core::unwrapped_changes changes);
     // Of a transform. A cut becomes due unless the last one holds for this moment too.

@@ -16,6 +16,7 @@ constexpr std::int64_t interval_ms = 30'000;
 constexpr std::size_t lines_bytes_max = std::size_t{1} << 20;
 constexpr milliseconds query_timeout{2000};
 constexpr std::int64_t query_backoff_ms = 10'000;
+constexpr std::int64_t backoffs_max = 60;
 constexpr const char* keep_ms = "604800000";
 
 }  // namespace
@@ -25,18 +26,27 @@ void history_writer::give_up(std::string_view reason) {
     key_.clear();
 }
 
-write_result history_writer::open(std::string key) {
+void history_writer::open(std::string key) {
     key_ = std::move(key);
     unasked_ = outputs_of(setup_);
     core::add_topic(unasked_, core::cuts_topic);
-    auto made = out_.create({.name = std::string(core::history_topic),
-                             .configs = {{"cleanup.policy", "compact"},
-                                         {"min.compaction.lag.ms", keep_ms},
-                                         {"segment.bytes", "16777216"}}});
-    if (!made && !made.error().is_denied) return made;
-    if (std::exchange(setup_.history->is_history_denied, false) || !made)
-        give_up("allow Create and Write on the topic __weir-history, and restart the task");
-    return {};
+    if (std::exchange(setup_.history->is_history_denied, false))
+        give_up("allow Write on the topic __weir-history, and restart the task");
+}
+
+// The records must flow also on a cluster that refuses this topic or its settings.
+bool history_writer::create_topic() {
+    const auto made = out_.create({.name = std::string(core::history_topic),
+                                   .configs = {{"cleanup.policy", "compact"},
+                                               {"min.compaction.lag.ms", keep_ms},
+                                               {"segment.bytes", "16777216"}}});
+    if (!made && failures_ == 0) {
+        base::log_warn(
+            "{}: keeps no history for `weir sql --as-of` until it can create the "
+            "compacted topic __weir-history: {}",
+            task_name(setup_), made.error().reason);
+    }
+    return made.has_value();
 }
 
 void history_writer::add_topics(const core::topic_list& topics) {
@@ -75,7 +85,7 @@ void history_writer::add(core::placed_cut cut) {
         core::add_topic(unasked_, each);
     const bool has_other_lists =
         now.unfinished != before.unfinished || now.moment.inputs != before.moment.inputs;
-    if (cut.offset >= 0) core::append_cut_line(lines_, cut);
+    if (cut.offset >= 0 && failures_ == 0) core::append_cut_line(lines_, cut);
     now.ends = std::move(before.ends);
     head_.last = std::move(cut);
     const bool is_urgent = has_other_lists || !unasked_.empty() || lines_.size() > lines_bytes_max;
@@ -124,11 +134,12 @@ bool history_writer::ask_cluster() {
 
 write_result history_writer::commit() {
     if (!is_due()) return {};
-    if (!unasked_.empty() && !ask_cluster()) {
-        ask_at_ms_ = base::steady_ms() + query_backoff_ms;
-        if (lines_.size() > lines_bytes_max) lines_.clear();
+    if (!create_topic() || (!unasked_.empty() && !ask_cluster())) {
+        ask_at_ms_ = base::steady_ms() + std::min(++failures_, backoffs_max) * query_backoff_ms;
+        lines_.clear();
         return {};
     }
+    failures_ = 0;
     due_at_ms_ = never;
     const auto value = core::pack_head(head_);
     const auto cuts = core::pack_lines(std::exchange(lines_, {}));

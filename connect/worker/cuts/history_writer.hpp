@@ -12,11 +12,14 @@ namespace weir::connect::worker {
 
 class history_writer {
   public:
+    // A running writer has copied its cuts after this time.
+    static constexpr const char* copy_lag_ms = "60000";
+
     // `out` outlives it.
     history_writer(const task_setup& setup, topic_writer& out) : setup_(setup), out_(out) {}
 
     // Without the right to write the topic, it keeps no history.
-    write_result open(std::string key);
+    void open(std::string key);
     // Topics that the writer may not write for a long time.
     void add_topics(const core::topic_list& topics);
     void set_reloading(core::topic_list topics);
@@ -33,6 +36,7 @@ class history_writer {
   private:
     static constexpr std::int64_t never = INT64_MAX;
 
+    bool create_topic();
     bool ask_cluster();
     void give_up(std::string_view reason);
 
@@ -44,6 +48,7 @@ class history_writer {
     core::topic_list unasked_;  // whose ends or ids may differ from those in `head_`
     std::int64_t due_at_ms_ = never;
     std::int64_t ask_at_ms_ = 0;
+    std::int64_t failures_ = 0;  // in a row
 };
 
 }  // namespace weir::connect::worker

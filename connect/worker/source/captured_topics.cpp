@@ -395,6 +395,7 @@ write_result captured_topics::take(const weir_batch& batch) {
     if (!is_other && batch.topic_count == 0 && !has_other_loads) return {};
     if (batch.topic_count > 0 && !std::exchange(has_table_list_, true)) {
         ledger_.leave_others();
+        if (ledger_.topics(true).size() > ledger_.topics(false).size()) cuts_.repeat_partitions();
         if (auto found = find_inherited(arrived); !found) return found;
     }
     describe_problem();

@@ -2,9 +2,10 @@
 
 #include <algorithm>
 
+#include "base/log.hpp"
 #include "base/time/clock.hpp"
 #include "connect/pipeline/cut_reach.hpp"
-#include "connect/worker/core/commit_mark.hpp"
+#include "connect/worker/cuts/partition_records.hpp"
 #include "connect/worker/cuts/queued_message.hpp"
 #include "connect/worker/topics/table_records.hpp"
 #include "connect/worker/transform/view_state.hpp"
@@ -12,7 +13,6 @@
 namespace weir::connect::worker {
 namespace {
 
-constexpr std::string_view cuts_word = "cuts";
 constexpr std::int64_t check_interval_ms = 1000;
 constexpr milliseconds record_wait{5};
 constexpr milliseconds commit_wait{1};
@@ -24,13 +24,21 @@ std::string cut_key(const task_setup& setup) {
     return "connect-transform-" + group_of(setup);
 }
 
-bool shows_cut(const std::vector<kafka::group_offset>& offsets) {
-    return std::ranges::any_of(
-        offsets, [](const auto& each) { return core::has_word(each.metadata, cuts_word); });
-}
-
-bool has_begun(const std::vector<kafka::group_offset>& offsets) {
-    return std::ranges::any_of(offsets, [](const auto& each) { return each.offset >= 0; });
+std::expected<bool, run_end> has_own_cut(const task_setup& setup, cut_input& cluster) {
+    if (auto connected = cluster.connect(); !connected) return std::unexpected(connected.error());
+    const auto topics = cluster.list_topics();
+    if (!topics) return std::unexpected(may_heal("the cluster does not list its topics"));
+    if (std::ranges::count(*topics, core::cuts_topic, &kafka::topic_info::name) == 0) return false;
+    const auto key = cut_key(setup);
+    bool out = false;
+    const auto visit = [&](const kafka::message& each) {
+        if (each.key && base::as_text(*each.key) == key) out = each.value.has_value();
+        return true;
+    };
+    const auto scanned = scan_records(
+        setup, cluster, {.from = {std::string(core::cuts_topic), 0}, .open_wait_ms = 1000}, visit);
+    if (!scanned) return std::unexpected(scanned.error());
+    return out;
 }
 
 // Under an id of its own, because the task's producer may be open.
@@ -49,20 +57,34 @@ cut_gate::cut_gate(const task_setup& setup, topic_writer& writer)
 
 bool cut_gate::is_wanted() const {
     const auto& component = *setup_.component;
-    return component.writes_captured_rows && pipeline::why_drops_cuts(component).empty() &&
+    return may_read_cuts_ && pipeline::why_drops_cuts(component).empty() &&
            shared_outputs_of(setup_).empty() && (has_cut_ || feeds_a_table(setup_));
 }
 
-write_result cut_gate::begin(const std::vector<kafka::group_offset>& offsets) {
-    has_cut_ = shows_cut(offsets);
-    if (has_begun(offsets) || !is_wanted()) return {};
+write_result cut_gate::begin(bool has_offsets) {
+    if (!setup_.component->writes_captured_rows) return {};
+    cut_input cluster(setup_, {});
+    const auto found = setup_.task == 0 ? has_own_cut(setup_, cluster) : false;
+    if (!found && !found.error().is_denied) return std::unexpected(found.error());
+    may_read_cuts_ = found.has_value();
+    if (!may_read_cuts_) {
+        base::log_warn(
+            "{}: may not read the topic weir-cuts, so its readers may see a part of a "
+            "transaction; allow Read on that topic",
+            task_name(setup_));
+    }
+    has_cut_ = found.value_or(false);
+    if (has_offsets || !is_wanted()) return {};
     if (auto opened = cuts_.open(cut_key(setup_)); !opened) return opened;
     has_cut_ = cuts_.writes_cuts();
     cuts_.set_loading(outputs_);
     return cuts_.commit();
 }
 
-void cut_gate::on_revoked() {
+// librdkafka keeps a partition paused across assignments.
+void cut_gate::on_revoked(group_reader& reader) {
+    for (const auto& each : std::exchange(paused_, {}))
+        reader.resume(each);
     is_open_ = false;
     check_at_ms_ = INT64_MAX;
 }
@@ -80,7 +102,7 @@ write_result cut_gate::check(group_reader& reader) {
         setup_.control->set_trouble(input_.problem(0));
         return {};
     }
-    if (!setup_.component->writes_captured_rows) check_at_ms_ = INT64_MAX;
+    if (!may_read_cuts_) check_at_ms_ = INT64_MAX;
     if (is_wanted()) {
         if (auto opened = open(reader); !opened || is_open_) return opened;
     }
@@ -111,7 +133,6 @@ write_result cut_gate::open(group_reader& reader) {
     }
     if (auto followed = input_.follow_partitions(assigned); !followed) return followed;
     reached_.clear();
-    paused_.clear();
     for (const auto& each : assigned)
         input_.queues().reach(each, reader.progress().wanted_from(each).value_or(0));
     step_ = {};
@@ -229,21 +250,15 @@ bool cut_gate::prepare_commit() {
     return cuts_.is_due();
 }
 
-void cut_gate::stamp(std::vector<kafka::group_offset>& offsets) const {
-    for (auto& each : offsets) {
-        if (has_cut_) each.metadata.append(each.metadata.empty() ? "" : " ").append(cuts_word);
-    }
-}
-
 write_result cut_gate::commit() {
     if (!is_open_) return writer_.commit();
     auto done = cuts_.collect_ends();
     return done ? cuts_.commit() : done;
 }
 
-void delete_transform_cut(const task_setup& setup,
-                          const std::vector<kafka::group_offset>& offsets) {
-    if (shows_cut(offsets) || !has_begun(offsets)) delete_own_cut(setup);
+void delete_transform_cut(const task_setup& setup) {
+    cut_input cluster(setup, {});
+    if (has_own_cut(setup, cluster).value_or(false)) delete_own_cut(setup);
 }
 
 }  // namespace weir::connect::worker

@@ -17,11 +17,10 @@ class cut_gate {
   public:
     cut_gate(const task_setup& setup, topic_writer& writer);
 
-    // Before the outputs are created, which a new transform lists as loading. `offsets` are the
-    // committed ones.
-    write_result begin(const std::vector<kafka::group_offset>& offsets);
+    // Before the outputs are created, which a transform without offsets lists as loading.
+    write_result begin(bool has_offsets);
     void on_assigned() { check_at_ms_ = 0; }
-    void on_revoked();
+    void on_revoked(group_reader& reader);
     // The reader has resumed all partitions.
     void on_resumed() { paused_.clear(); }
     void on_delivered(const kafka::delivery& what);
@@ -40,7 +39,6 @@ class cut_gate {
     bool is_caught_up() const;
     // Call it before commit(). Returns whether a cut must be written even without records.
     bool prepare_commit();
-    void stamp(std::vector<kafka::group_offset>& offsets) const;
     // Commits the writer's transaction.
     write_result commit();
 
@@ -63,6 +61,7 @@ class cut_gate {
     std::set<core::partition_name> paused_;
     std::set<core::partition_name> reached_;  // whose position is known
     std::int64_t check_at_ms_ = INT64_MAX;
+    bool may_read_cuts_ = false;  // also false if its input is not captured
     bool is_open_ = false;
     bool has_cut_ = false;  // weir-cuts may have a record of this transform
     bool is_at_cut_ = false;
@@ -70,7 +69,7 @@ class cut_gate {
     bool awaits_assignment_ = false;  // a step has named a new partition
 };
 
-// Deletes the cut of a removed transform, if these offsets show that it has one.
-void delete_transform_cut(const task_setup& setup, const std::vector<kafka::group_offset>& offsets);
+// Deletes the cut of a removed transform, if it has one.
+void delete_transform_cut(const task_setup& setup);
 
 }  // namespace weir::connect::worker

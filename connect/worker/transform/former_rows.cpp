@@ -12,7 +12,6 @@
 #include "connect/worker/topics/group_offsets.hpp"
 #include "connect/worker/topics/topic_patterns.hpp"
 #include "connect/worker/topics/topic_watch.hpp"
-#include "connect/worker/transform/cut_gate.hpp"
 #include "connect/worker/transform/replay_problem.hpp"
 #include "connect/worker/transform/unwrapped_remains.hpp"
 #include "connect/worker/transform/view_remains.hpp"
@@ -256,7 +255,6 @@ void former_rows::note_committed(const std::vector<kafka::group_offset>& offsets
 read_result former_rows::check() {
     const auto offsets = read_group(setup_);
     if (!offsets) return std::unexpected(may_heal(offsets_problem(setup_, offsets.error())));
-    first_offsets_ = *offsets;
     if (auto noted = note_outputs(); !noted) return noted;
     history_ = history_of(setup_, *offsets, own_stamp_);
     if (history_ == core::sql_history::edited && has_missing(output_ids_) && has_admin(setup_)) {
@@ -290,6 +288,10 @@ read_result former_rows::check() {
     if (done && problem_.empty()) done = find_grown_output();
     if (!problem_.empty()) base::log_warn("{}: {}", task_name(setup_), problem_);
     return done;
+}
+
+bool former_rows::has_offsets() const {
+    return std::ranges::any_of(checked_, [](const auto& each) { return each.second.offset >= 0; });
 }
 
 read_result former_rows::find_grown_output() {
@@ -398,7 +400,6 @@ void former_rows::stamp(std::vector<kafka::group_offset>& offsets) const {
 void mark_removed(const task_setup& setup) {
     if (!has_admin(setup)) return;
     auto offsets = read_group(setup).value_or(offset_list());
-    delete_transform_cut(setup, offsets);
     std::erase_if(offsets, [](const auto& each) { return core::stamp_in(each.metadata).empty(); });
     if (offsets.empty()) return;
     for (auto& each : offsets)

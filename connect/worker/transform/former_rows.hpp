@@ -19,8 +19,8 @@ class former_rows {
 
     // Before the task joins its group. After an edit it reads the tables and the outputs.
     read_result check();
-    // The committed offsets as check() has found them.
-    const std::vector<kafka::group_offset>& first_offsets() const { return first_offsets_; }
+    // As of check().
+    bool has_offsets() const;
     // After the task has created its missing outputs.
     read_result note_outputs();
     // After each assignment, because input topics may have appeared.
@@ -62,7 +62,6 @@ class former_rows {
     std::string missing_output_;  // in the last answer
     std::string own_stamp_;
     std::map<core::partition_name, kafka::group_offset> checked_;
-    std::vector<kafka::group_offset> first_offsets_;
     core::partition_offsets committed_;
     core::sql_history history_ = core::sql_history::same;
     bool is_mixed_ = false;

@@ -153,7 +153,6 @@ void replaced_rows::stamp(std::vector<kafka::group_offset>& offsets) const {
                         std::max<std::int64_t>(cleared_offset, 0), outputs_word(*setup_.component));
         if (!lost_column_.empty()) each.metadata += lacks_word;
     }
-    gate_.stamp(offsets);
     former_.stamp(offsets);
 }
 

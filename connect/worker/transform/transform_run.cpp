@@ -75,7 +75,7 @@ class transform_run {
             plan.on_delivered = [this](const auto& what) { gate_.on_delivered(what); };
         auto opened = writer_.open(std::move(plan));
         if (opened) opened = former_.check();
-        if (opened) opened = gate_.begin(former_.first_offsets());
+        if (opened) opened = gate_.begin(former_.has_offsets());
         if (!opened) return opened;
         control_.set_partial_trouble(former_.problem());
         for (const auto& each : component_.routes) {
@@ -248,7 +248,7 @@ class transform_run {
     write_result release(bool lost) {
         if (!lost || !writer_.in_transaction()) {
             auto done = lost ? write_result() : commit();
-            gate_.on_revoked();
+            gate_.on_revoked(reader_);
             return done;
         }
         is_broken_ = true;

@@ -44,14 +44,16 @@ std::expected<core::partition_lists, run_end> find_partitions(const task_setup& 
         if (end > 0) std::erase(tables, partition.first);
     }
     if (tables.empty() || !has_cuts) return out;
+    core::partition_listing listing;
     const auto visit = [&](const kafka::message& each) {
         if (each.key && each.value)
-            core::take_partitions(out, base::as_text(*each.key), base::as_text(*each.value));
+            listing.take(base::as_text(*each.key), base::as_text(*each.value));
         return true;
     };
     const auto scanned = scan_records(
         setup, cluster, {.from = {std::string(core::cuts_topic), 0}, .open_wait_ms = 1000}, visit);
     if (!scanned && !scanned.error().is_denied) return std::unexpected(scanned.error());
+    out = listing.lists();
     std::erase_if(out, [&](const auto& each) {
         return each.second.empty() || !std::ranges::binary_search(tables, each.first);
     });

@@ -366,6 +366,12 @@ TEST(cut_format, is_as_specified) {
     EXPECT_TRUE(read_cut(text) == sample);
     EXPECT_EQ(read_cut(R"({"version":2,"n":[]})").error(), cut_error::later_version);
     EXPECT_EQ(read_cut(R"({"version":1,"n":1,"ends":{"a":{"0":-1}}})").error(), cut_error::invalid);
+    const cut result{
+        .n = 1, .time_us = 5, .by = "transform.v", .outputs = {"v"}, .moment = {8, {"a"}, true}};
+    EXPECT_EQ(write_cut(result),
+              R"({"version":1,"n":1,"ends":{},"loading":[],"outputs":["v"],)"
+              R"("inputs":["a"],"moment":8,"partial":true,"by":"transform.v","time":5})");
+    EXPECT_TRUE(read_cut(write_cut(result)) == result);
     order_buffer buffer;
     EXPECT_EQ(write_order({17, 42}, buffer), "17:42");
     EXPECT_TRUE(read_order("17:9") < read_order("17:10"));
