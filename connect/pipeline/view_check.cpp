@@ -237,6 +237,10 @@ bool drops_truncates(const component& source) {
                                   std::ranges::any_of(source.smt, may_unwrap));
 }
 
+bool hides_truncates(const component& source) {
+    return !truncate_remedy(source).empty() || drops_truncates(source);
+}
+
 std::vector<input_source> input_sources(const pipeline& of, const component& view) {
     std::vector<input_source> out;
     for (const auto& topic : view.from) {

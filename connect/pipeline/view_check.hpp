@@ -39,6 +39,9 @@ bool leaves_out_deletes(const data::transform_step& step);
 // Whether it is a capture whose truncate events may not reach its topics.
 bool drops_truncates(const component& source);
 
+// Whether it is a capture whose topics may keep the rows of a truncated table.
+bool hides_truncates(const component& source);
+
 // Each component that may write an input of the transform.
 std::vector<input_source> input_sources(const pipeline& of, const component& view);
 

@@ -6,6 +6,7 @@ import threading
 
 import psycopg2
 
+from pipeline_process import weir
 from postgres_capture import component
 from reading import read_to_end
 from sync_pair import full_scenario, scenario
@@ -110,7 +111,7 @@ def kills_and_a_paused_view(views):
             graph.progress()
         graph.turn("owners", "pause", "PAUSED")
         graph.waits("shares", "waiting for transform.owners, whose topic owners is behind")
-        graph.waits("copy", "waiting for transform.")
+        graph.waits("copy", "transform.owners")
         graph.turn("owners", "resume", "RUNNING")
         graph.progress()
     views.until(lambda: not views.weir.trace("copy"), "the problem ends")
@@ -132,6 +133,31 @@ def each_input_held_back(views):
             graph.waits("halves", "waiting for transform.doubled")
             graph.turn("doubled", "resume", "RUNNING")
             graph.progress()
+
+
+@full_scenario
+def resets_hold_the_readers(views):
+    graph = Graph(views, 2000)
+    with graph.watched(), graph.bank.busy():
+        for name in "owners", "doubled":
+            graph.progress()
+            done = weir("reset", name, "--yes", "--file", views.weir.file)
+            assert done.returncode == 0, done
+        graph.progress()
+
+
+@full_scenario
+def a_clock_does_not_hide_the_wait(views):
+    views.source("""create table due(at timestamptz primary key); insert into due
+        select now() + g * interval '1 second' from generate_series(1, 600) g""")
+    views.add("left_over", "", "select count(*) as n from due where at > now()")
+    bank = Bank(views)
+    views.more = views.sink("copy", {"from": ["savings", "total", "left_over"]})
+    views.run()
+    views.agree(bank.total)
+    views.turn(bank.total, "pause", "PAUSED")
+    views.source(bank.transfer())
+    views.until(lambda: "waiting for transform.total" in views.weir.trace("copy"), "the problem")
 
 
 @full_scenario

@@ -81,8 +81,8 @@ def added_column(views):
 def new_partition_while_a_view_is_paused(views):
     views.source(TABLES)
     counted = views.add("counted", "", "select count(*) as n from payment")
-    both = views.add("both_counts", "", "select count(*) - (select n from counted) as d from payment",
-                     "select 0 as d")
+    both = views.add("both_counts", "", "select count(*) - (select n from counted) as d "
+                     "from payment", "select 0 as d")
     views.run()
     views.agree()
     views.turn(counted, "pause", "PAUSED")
@@ -90,10 +90,23 @@ def new_partition_while_a_view_is_paused(views):
         insert into payment values (1, 5, 5, 'paid')""")
     views.blocked(both, "waiting for transform.counted")
     done = weir("sql", "--bootstrap", views.weir.address, "--as-of", "now", both.sql)
-    assert done.returncode == 1 and "payment_5 begins later" in done.stderr, done
+    assert done.returncode == 1 and "no earliest time" in done.stderr, done
     views.turn(counted, "resume", "RUNNING")
     views.agree()
     assert both.values() == [{"d": 0}]
+
+
+@full_scenario
+def transaction_that_fills_a_new_partition(views):
+    views.source(TABLES)
+    total = views.add("total", "", "select sum(amount) as total from payment")
+    views.run()
+    views.agree()
+    for month in range(5, 9):
+        views.commit(f"""create table payment_{month} partition of payment
+            for values from ({month}) to ({month + 1});
+            update payment set month = {month} where id = {month}""")
+    assert total.values() == [{"total": 210}]
 
 
 @full_scenario

@@ -74,10 +74,12 @@ def rows_of_the_past(views):
     assert rows(views, MOVES, states[2][0]) == [{"a": 2, "b": 2, "c": 2, "total": 1000}]
     earliest = refused(views, ROWS, before, "the history of checking begins later")
     assert bag(rows(views, ROWS, earliest)) == states[0][1]
+    assert "the source skips truncates" in ask(views, ROWS, "now").stderr
     counted = ask(views, "select count(*) as n from checking")
     assert json.loads(counted.stdout)["n"] > 5 and "--as-of now" in counted.stderr, counted
     assert not ask(views, "select _op, count(*) from checking group by 1").stderr
-    for text, reason in ("soon", "cannot read 'soon'"), ("2999-01-01", "in the future"):
+    for text, reason in (("soon", "cannot read 'soon'"), ("2999-01-01", "in the future"),
+                         ("", "needs a time")):
         done = ask(views, ROWS, text)
         assert done.returncode == 2 and reason in done.stderr, done
 

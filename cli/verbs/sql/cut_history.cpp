@@ -107,7 +107,8 @@ bool cut_history::may_lack_cuts(const std::string& writer, const past_cut& last,
     auto& of = writers_.at(writer);
     if (const auto later = of.next(last)) {
         // The first ends of a run lie behind the markers of the last transaction.
-        return later->content.n != last.content.n + 1 && has_grown(last, *later, topics_, 1);
+        return later->content.n != last.content.n + 1 && !of.is_recent(last) &&
+               has_grown(last, *later, topics_, 1);
     }
     const auto* newest = of.newest();
     return newest != nullptr && newest->content.n != last.content.n &&

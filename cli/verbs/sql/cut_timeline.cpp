@@ -30,6 +30,11 @@ std::shared_ptr<const cuts::history_head> cut_timeline::head(std::size_t record)
                std::move(unpacked).value_or(cuts::history_head()));
 }
 
+bool cut_timeline::is_recent(const past_cut& cut) const {
+    return std::ranges::any_of(recent_,
+                               [&](auto& each) { return each.content.n == cut.content.n; });
+}
+
 past_cut cut_timeline::first_of(std::size_t record) {
     const auto of = head(record);
     past_cut out{

@@ -39,6 +39,8 @@ class cut_timeline {
     bool is_damaged() const { return is_damaged_; }
     // The writer's last cut in weir-cuts; null if it has none.
     const cuts::placed_cut* newest() const { return recent_.empty() ? nullptr : &recent_.back(); }
+    // Whether weir-cuts still has it, and so all later ones.
+    bool is_recent(const past_cut& cut) const;
 
     // The last cut for which `is_early` holds. It must hold for all cuts before that one too.
     std::optional<past_cut> last(const std::function<bool(const past_cut&)>& is_early);

@@ -75,7 +75,14 @@ std::optional<int> parse_sql(const arguments& given, sql_options& into) {
         {"--skip-errors", &into.skip_errors, "Skip records for which the query fails"},
         {"--quiet,-q", &into.quiet, "Do not print progress to standard error"},
     };
-    return parse_options(given, title, table);
+    if (const auto ended = parse_options(given, title, table)) return ended;
+    // An unset variable of the shell must not turn the rows into changes.
+    const auto is_as_of = [](std::string_view each) {
+        return each == "--as-of" || each == "--as-of=";
+    };
+    if (into.as_of.empty() && std::ranges::any_of(given, is_as_of))
+        return refuse_query({}, {.at = -1, .text = "--as-of needs a time, such as now"});
+    return std::nullopt;
 }
 
 printer_options printing_of(const sql_options& options) {

@@ -233,7 +233,8 @@ text_result<void> time_travel::check(const past_moment& moment, const cuts::part
         const auto at = moment.topics.find(topics.front());
         if (at == moment.topics.end()) continue;
         const auto& listed = at->second.cut.head->partitions;
-        if (!listed.contains(table) || listed.at(table) != topics)
+        if (!listed.contains(table) || listed.at(table) != topics ||
+            std::ranges::binary_search(at->second.cut.content.loading, table))
             return std::unexpected(table + " had other partitions at the last common cut");
     }
     for (const auto& [name, end] : ends) {
@@ -287,7 +288,11 @@ std::vector<std::string> time_travel::notices() const {
     if (const auto behind = lagging(found_, wanted_.time_us); !behind.empty())
         out.push_back("the later cuts have no result of " + base::join(behind, ", "));
     if (found_.may_lack_cuts)
-        out.emplace_back("the cuts that followed it are missing from __weir-history");
+        out.emplace_back("the cuts that followed it may be missing from __weir-history");
+    if (std::ranges::any_of(found_.topics,
+                            [](auto& each) { return each.second.cut.head->hides_truncates; }))
+        out.emplace_back(
+            "the source skips truncates, so rows that TRUNCATE has removed are included");
     for (const auto& each : found_.apart) {
         if (plan_.topics.size() > 1)
             out.push_back(each + " does not follow the cuts of a source; it is read at its own");

@@ -192,7 +192,7 @@ std::optional<input_step> cut_aligner::take() {
     out.ends = std::move(ends);
     out.follows_stop = !is_mixed && history_.passes_stop({before, now});
     history_.forget_before(now);
-    ++step_count_;
+    has_begun_ = true;
     return out;
 }
 

@@ -60,9 +60,9 @@ class cut_aligner {
 
     // The writer whose next cut the last take() has lacked; null if there is none.
     const std::string* awaited() const { return awaited_; }
-    std::uint64_t step_count() const { return step_count_; }
+    bool has_begun() const { return has_begun_; }
     // As of the latest step.
-    input_step current() const { return current_; }
+    const input_step& current() const { return current_; }
     source_cuts& history() { return history_; }
     const source_cuts& history() const { return history_; }
 
@@ -93,7 +93,7 @@ class cut_aligner {
     source_cuts history_;
     input_step current_{.loading = no_topics(), .unfinished = no_topics()};
     const std::string* awaited_ = nullptr;
-    std::uint64_t step_count_ = 0;
+    bool has_begun_ = false;
     bool aligns_ = true;
 };
 

@@ -99,6 +99,8 @@ void cut_reader::on_source_cut(cut_record record, const cut& before, bool follow
 
 void cut_reader::on_transform_cut(cut_record record) {
     auto& now = *record.content;
+    for (const auto& topic : record.written)
+        results_[topic] = record.writer;
     if (now.outputs.empty()) return;
     for (const auto& topic : now.outputs) {
         // The former writer may be gone without a tombstone, for example after a new `group`.
@@ -140,6 +142,22 @@ const cut* cut_reader::awaited_transform() const {
     const auto* writer = aligner_.awaited();
     const auto found = writer == nullptr ? writers_.end() : writers_.find(*writer);
     return found == writers_.end() || found->second.outputs.empty() ? nullptr : &found->second;
+}
+
+const cut* cut_reader::cause_of_wait(const cut& awaited) const {
+    const cut* out = nullptr;
+    for (const auto& topic : awaited.moment.inputs) {
+        const auto writer = results_.find(topic);
+        const auto found =
+            writer == results_.end() ? writers_.end() : writers_.find(writer->second);
+        if (found == writers_.end()) continue;
+        const auto& [offset, inputs, is_partial] = found->second.moment;
+        const bool is_behind = history().has_changed(inputs, {offset, history().end()}) &&
+                               !history().has_changed(inputs, {awaited.moment.offset, offset});
+        if (inputs.empty() || !(is_behind || is_partial)) continue;
+        if (out == nullptr || inputs.size() < out->moment.inputs.size()) out = &found->second;
+    }
+    return out;
 }
 
 void cut_reader::note_ends(const cut& before, const cut& now) {

@@ -28,7 +28,7 @@ class cut_reader {
         // It may name topics that the cluster does not list yet, rather than deleted ones.
         bool is_recent = false;
         bool is_of_transform = false;
-        topic_list written = {};  // by a source, also outside the reader's input
+        topic_list written = {};  // the topics of `ends` or `outputs`, without that restriction
     };
     void on_cut(cut_record record);
     // A record that shares its transaction with a cut.
@@ -72,10 +72,13 @@ class cut_reader {
     bool is_named(const partition_name& partition) const { return named_.contains(partition); }
     // Whether a source has named an input in a cut.
     bool has_captured_input() const { return has_captured_input_; }
-    bool has_begun() const { return aligner_.step_count() > 0; }
-    std::uint64_t step_count() const { return aligner_.step_count(); }
+    bool has_begun() const { return aligner_.has_begun(); }
+    // Of the latest step.
+    std::optional<std::int64_t> moment() const { return aligner_.current().moment; }
     // The last cut of the transform that the next step waits for; null if there is none.
     const cut* awaited_transform() const;
+    // That of the first transform before it that has not advanced either; null if there is none.
+    const cut* cause_of_wait(const cut& awaited) const;
     const source_cuts& history() const { return aligner_.history(); }
     // The steps so far, and the cuts that wait for others, end here.
     std::int64_t covered(const partition_name& of) const { return offset_in(covered_, of); }
@@ -97,6 +100,7 @@ class cut_reader {
 
     std::map<std::string, cut> writers_;             // the last cut of each, without ends
     std::map<std::string, std::string> transforms_;  // the writer of each input that has one
+    std::map<std::string, std::string> results_;     // and of any other topic
     shared_topics loading_ = no_topics();            // of the sources
     shared_topics unfinished_ = no_topics();
     policy policy_;

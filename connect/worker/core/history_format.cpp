@@ -42,7 +42,8 @@ std::string pack_head(const history_head& head) {
     auto text = value::object({{"version", 1},
                                {"ids", value::array_of(ids)},
                                {"reloading", value::array_of(head.reloading)},
-                               {"partitions", json_of(head.partitions)}})
+                               {"partitions", json_of(head.partitions)},
+                               {"hides_truncates", head.hides_truncates}})
                     .dump();
     append_cut_line(text.append("\n"), head.last);
     return pack_lines(text);
@@ -55,7 +56,9 @@ std::optional<history_head> unpack_head(std::string_view packed) {
     const auto facts = value::parse(std::string_view(text).substr(0, end));
     auto last = read_cut_line(std::string_view(text).substr(end + 1));
     if (!facts || (*facts)["version"].integer() != 1 || !last) return std::nullopt;
-    history_head out{.last = std::move(*last), .partitions = partitions_in((*facts)["partitions"])};
+    history_head out{.last = std::move(*last),
+                     .partitions = partitions_in((*facts)["partitions"]),
+                     .hides_truncates = (*facts)["hides_truncates"].is_true()};
     for (const auto& each : (*facts)["ids"].items()) {
         if (each.items().size() != 2) return std::nullopt;
         out.topic_ids.emplace(each.items()[0].string(),

@@ -24,6 +24,7 @@ struct history_head {
     std::map<std::string, std::uint32_t, std::less<>> topic_ids = {};  // 0: not known
     topic_list reloading = {};  // the loading topics that get all rows of their table
     partition_lists partitions = {};
+    bool hides_truncates = false;
 
     bool operator==(const history_head&) const = default;
 };

@@ -270,10 +270,12 @@ read_result cut_input::take_cut(const kafka::message& message) {
     core::take_changes(unwrapped_, record.writer, cut ? &cut->unwrapped : nullptr);
     if (cut) {
         record.is_of_transform = !cut->is_of_source();
-        if (cut->is_of_source()) record.written = core::topics_of(cut->ends);
+        record.written = cut->is_of_source() ? core::topics_of(cut->ends) : cut->outputs;
         std::erase_if(cut->ends, [this](const auto& each) { return !is_own(each.first); });
         for (auto* list : {&cut->loading, &cut->unfinished, &cut->outputs})
-            std::erase_if(*list, [this](const auto& each) { return !is_input(each); });
+            std::erase_if(*list, [this](const auto& each) {
+                return !is_input(each) && !setup_.component->stream.partitions.contains(each);
+            });
         note_tables(record.writer, *cut);
         record.content = std::move(*cut);
     } else if (cut.error() == core::cut_error::later_version) {

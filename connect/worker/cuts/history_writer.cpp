@@ -5,6 +5,7 @@
 #include "base/log.hpp"
 #include "base/time/clock.hpp"
 #include "connect/kafka/offsets.hpp"
+#include "connect/pipeline/view_check.hpp"
 #include "connect/worker/topics/group_offsets.hpp"
 #include "connect/worker/topics/topic_ids.hpp"
 
@@ -15,8 +16,8 @@ namespace {
 constexpr std::int64_t interval_ms = 30'000;
 constexpr std::size_t lines_bytes_max = std::size_t{1} << 20;
 constexpr milliseconds query_timeout{2000};
-constexpr std::int64_t query_backoff_ms = 10'000;
-constexpr std::int64_t backoffs_max = 60;
+constexpr std::int64_t first_backoff_ms = 100;
+constexpr std::int64_t doublings_max = 12;
 constexpr const char* keep_ms = "604800000";
 
 }  // namespace
@@ -28,6 +29,7 @@ void history_writer::give_up(std::string_view reason) {
 
 void history_writer::open(std::string key) {
     key_ = std::move(key);
+    head_.hides_truncates = pipeline::hides_truncates(*setup_.component);
     unasked_ = outputs_of(setup_);
     core::add_topic(unasked_, core::cuts_topic);
     if (std::exchange(setup_.history->is_history_denied, false))
@@ -135,7 +137,7 @@ bool history_writer::ask_cluster() {
 write_result history_writer::commit() {
     if (!is_due()) return {};
     if (!create_topic() || (!unasked_.empty() && !ask_cluster())) {
-        ask_at_ms_ = base::steady_ms() + std::min(++failures_, backoffs_max) * query_backoff_ms;
+        ask_at_ms_ = base::steady_ms() + (first_backoff_ms << std::min(failures_++, doublings_max));
         lines_.clear();
         return {};
     }

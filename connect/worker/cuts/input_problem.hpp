@@ -15,7 +15,7 @@ class input_problem {
   private:
     std::string error_;
     std::int64_t error_at_ms_ = 0;
-    std::uint64_t step_count_ = 0;  // when the wait began
+    std::optional<std::int64_t> moment_;  // when the wait began
     std::optional<std::int64_t> waits_since_ms_;
 };
 

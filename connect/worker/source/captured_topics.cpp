@@ -346,6 +346,19 @@ void captured_topics::take_load_details(const base::json::value& details) {
     cuts_.set_partitions(std::move(lists));
 }
 
+// A table that is not listed yet may turn out to be a new partition of any table.
+void captured_topics::list_loading() {
+    auto routed = routed_names(loading_);
+    const auto& partitions = cuts_.history().partitions();
+    auto listed = partitions.empty() ? routed : ledger_.topics(false);
+    std::ranges::sort(listed);
+    if (!std::ranges::includes(listed, routed)) {
+        for (const auto& [table, topics] : partitions)
+            core::add_topic(routed, table);
+    }
+    cuts_.set_loading(std::move(routed));
+}
+
 core::topic_list captured_topics::routed_names(const core::topic_list& topics) {
     core::topic_list routed;
     for (const auto& each : topics) {
@@ -376,12 +389,10 @@ write_result captured_topics::take(const weir_batch& batch) {
         loading_.clear();
         for (const auto each : loading)
             loading_.emplace_back(data::view(each));
-        core::topic_list routed;
-        add_routed(loading, routed);
-        cuts_.set_loading(std::move(routed));
     }
     if (!is_other && batch.topic_count == 0 && !details.is_object()) return {};
     if (details.is_object()) take_load_details(details);
+    list_loading();
     // Only a load of all rows replaces those that a topic has lost.
     auto whole = loading_;
     for (const auto& each : partial_)

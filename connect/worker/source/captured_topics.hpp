@@ -59,6 +59,7 @@ class captured_topics {
     std::expected<bool, run_end> ends_with_captured_row(
         const core::partition_name& partition) const;
     std::expected<std::map<std::string, core::table_topics>, run_end> read_ledgers() const;
+    void list_loading();
     void take_load_details(const base::json::value& details);
     write_result find_inherited(const suspects& found);
     void describe_problem();

@@ -76,8 +76,10 @@ write_result cut_gate::begin(bool has_offsets) {
     has_cut_ = found.value_or(false);
     if (has_offsets || !is_wanted()) return {};
     if (auto opened = cuts_.open(cut_key(setup_)); !opened) return opened;
+    // After a reset, readers must wait until the former results are replaced.
+    if (has_cut_) cuts_.set_moment({.is_partial = true}, input_.cuts());
+    cuts_.set_loading(has_cut_ ? core::topic_list() : outputs_);
     has_cut_ = cuts_.writes_cuts();
-    cuts_.set_loading(outputs_);
     return cuts_.commit();
 }
 

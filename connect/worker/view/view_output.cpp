@@ -53,23 +53,34 @@ write_result view_output::open() {
     return done ? cuts_.open() : done;
 }
 
-void view_output::begin(const std::vector<kafka::topic_info>& topics,
-                        const core::cut_reader& input) {
+write_result view_output::begin(const std::vector<kafka::topic_info>& topics, cut_input& input) {
     core::topic_list loading;
+    cut_input::partitions existing;
     for (const auto& each : setup_.component->routes) {
         if (find(each.to) != nullptr) continue;
         const bool is_missing = !lists_topic(topics, each.to);
         targets_.push_back({.name = each.to, .was_missing = is_missing});
         if (is_missing || !transform_.status().has_published) core::add_topic(loading, each.to);
     }
-    // The published results show a moment, but this run does not know which.
+    for (const auto& topic : topics) {
+        if (!std::ranges::binary_search(loading, topic.name)) continue;
+        for (const auto each : topic.partitions)
+            existing.push_back({topic.name, each});
+    }
+    const auto ends = input.query(std::move(existing), cut_input::bound::high);
+    if (!ends) return std::unexpected(may_heal("cannot read the end offsets of the results"));
+    // Readers wait for the first step unless there are no results yet, which is not so after a
+    // reset. This run does not know the moment of those results.
+    const bool has_results =
+        loading.empty() || std::ranges::any_of(*ends, [](auto& each) { return each.second > 0; });
     core::cut_moment moment;
     for (const auto& each : setup_.component->from) {
-        if (loading.empty() && setup_.component->writes_captured_rows)
+        if (has_results && setup_.component->writes_captured_rows)
             core::add_topic(moment.inputs, each);
     }
-    cuts_.set_moment(std::move(moment), input);
+    cuts_.set_moment(std::move(moment), input.cuts());
     cuts_.set_loading(std::move(loading));
+    return {};
 }
 
 view_output::target* view_output::find(std::string_view topic) {

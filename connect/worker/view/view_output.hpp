@@ -6,6 +6,7 @@
 #pragma once
 
 #include "connect/data/stateful_transform.hpp"
+#include "connect/worker/cuts/cut_input.hpp"
 #include "connect/worker/cuts/cut_writer.hpp"
 #include "connect/worker/transform/transform_output.hpp"
 
@@ -19,7 +20,7 @@ class view_output final : public data::result_listener {
     // Fences the earlier writers of the state.
     write_result open();
     // After the restore: the next commit has a cut that lists the incomplete results.
-    void begin(const std::vector<kafka::topic_info>& topics, const core::cut_reader& input);
+    write_result begin(const std::vector<kafka::topic_info>& topics, cut_input& input);
     // Creates the result topics whose kind is known, and passes their ids to the transform.
     write_result create_topics();
     // Both end the run if a result topic was deleted, so that the next run fills it again.

@@ -91,7 +91,7 @@ class view_run {
         is_open_ = true;
         find_former_name(setup_, transform_, client.cluster(), *topics);
         report();
-        output_.begin(*topics, client.cuts());
+        if (auto begun = output_.begin(*topics, client); !begun) return begun;
         // A reset has changed the store already.
         return store_->has_changes() ? save() : output_.commit();
     }
