@@ -11,7 +11,7 @@ from postgres_capture import component
 from reading import read_to_end
 from sync_pair import full_scenario, scenario
 from views_bank import Bank
-from views_pipeline import main
+from views_pipeline import main, parse
 
 TOPICS = ["checking", "savings", "owners", "chained", "shares", "halves", "doubled"]
 DOUBLED = "select id, balance * 2 as twice from checking"
@@ -144,6 +144,30 @@ def resets_hold_the_readers(views):
             done = weir("reset", name, "--yes", "--file", views.weir.file)
             assert done.returncode == 0, done
         graph.progress()
+
+
+@full_scenario
+def reset_that_deletes_rows(views):
+    bank = Bank(views)
+    views.more = views.sink("copy", {"from": ["savings", "odd"]}) + component("transform", "odd", {
+        "sql": "select id, moves from savings where moves % 2 = 1", "to": "odd"}, None)
+    views.source("update savings set moves = 1")
+    views.run()
+    counts = "select (select count(*) from savings where moves % 2 = 1), count(*) from odd"
+    views.until(lambda: views.target.value("select to_regclass('odd')")
+                and views.target(counts) == [(50, 50)], "the copy")
+    views.weir.ask("PUT", "/connectors/odd/stop")
+    views.until(lambda: views.weir.status("odd")["connector"]["state"] == "STOPPED", "the stop")
+    views.source(bank.transfer() + "update savings set moves = 2")
+    views.agree()
+    done = weir("reset", "odd", "--yes", "--file", views.weir.file)
+    assert done.returncode == 0, done
+    seen = set()
+    views.until(lambda: seen.update(views.target(counts)) or (0, 0) in seen, "the copy advances")
+    assert seen <= {(50, 50), (0, 0)}, seen
+    cuts = [parse(each.value()) for each in read_to_end(views.weir.address, "weir-cuts", 1)]
+    # One precedes the deletions, and one the next run.
+    assert sum("partial" in each and not each["ends"] for each in cuts) == 2, cuts
 
 
 @full_scenario

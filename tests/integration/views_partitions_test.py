@@ -61,6 +61,20 @@ def joins_and_levels(views):
 
 
 @full_scenario
+def label_that_only_one_partition_has_seen(views):
+    views.source(TABLES)
+    views.capture["format"] = "exact"
+    views.add("last", "", "select max(state) as last, min(state) as first from payment")
+    views.add("pairs", "", """select count(*) as n from payment a join payment b
+        on a.id % 2 = b.id % 2 and a.state < b.state""")
+    views.run()
+    views.agree()
+    views.commit("alter type state add value 'due' before 'paid'",
+                 "insert into payment values (30, 2, 1, 'due')",
+                 "delete from payment where id = 30")
+
+
+@full_scenario
 def added_column(views):
     views.source(TABLES)
     sums = views.add("sums", "month", SUMS)

@@ -175,6 +175,20 @@ def retention_needs_a_new_load(views):
 
 
 @full_scenario
+def truncate_with_several_partitions(views):
+    bank = Bank(views, 20)
+    views.capture["format"] = "exact"
+    views.run()
+    states = past_states(views, bank, 1)
+    for first in 30, 40:
+        views.source(f"""truncate checking;
+            insert into checking select g, g, 0 from generate_series({first}, {first + 8}) g""")
+        states.append(recorded(views, ROWS))
+    for time, wanted in states:
+        assert bag(rows(views, ROWS, time)) == wanted, time
+
+
+@full_scenario
 def columns_and_logs_of_the_past(views):
     views.source("create table items(id int primary key, name text)")
     views.add("names", "id", "select id, count(*) as n from items group by id")

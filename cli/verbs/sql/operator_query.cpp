@@ -9,6 +9,7 @@
 #include "cli/client/topic_sample.hpp"
 #include "cli/verbs/local_run.hpp"
 #include "cli/verbs/sql/partitioned_tables.hpp"
+#include "cli/verbs/sql/truncated_ends.hpp"
 #include "connect/kafka/record_views.hpp"
 #include "transforms/views/view_transform.hpp"
 
@@ -26,13 +27,14 @@ class operator_query final : public local_run {
   public:
     operator_query(std::unique_ptr<connect::data::stream_transform> query, cluster_access cluster,
                    query_printer& printer, const operator_options& options,
-                   cuts::partition_lists partitions)
+                   const connect::data::stream_definition& definition)
         : local_run(std::move(query)),
           plan_{.cluster = std::move(cluster), .start = start_at::beginning, .to_end = true},
           printer_(printer),
+          registries_(definition.registries),
           explains_(options.explains) {
         plan_.topics = topics_of(transform());
-        if (options.as_of) past_.emplace(plan_, *options.as_of, std::move(partitions));
+        if (options.as_of) past_.emplace(plan_, *options.as_of, definition.partitions);
     }
 
     // Finds the partitions, their ends and the newest types. An error is one of the query; the
@@ -69,6 +71,8 @@ class operator_query final : public local_run {
             sample->insert(sample->end(), later->begin(), later->end());
         }
         if (auto assigned = assign(facts_); !assigned) return assigned;
+        if (auto skipped = past_ ? skip_truncated() : text_result<void>(); !skipped)
+            return fail_with(skipped.error());
         return inspect(*sample);
     }
 
@@ -96,6 +100,7 @@ class operator_query final : public local_run {
   private:
     struct input {
         std::int64_t end = 0;
+        std::int64_t truncated = 0;  // a truncate has removed the rows below this offset
         std::int64_t rejected = -1;  // the last bad record, which a later pass meets again
         bool waits = false;          // until the next pass
     };
@@ -104,6 +109,22 @@ class operator_query final : public local_run {
 
     outcome fail_with(const std::string& reason) {
         printer_.fail_with(reason);
+        return {};
+    }
+
+    // The partitions are read one beside the other, so a truncate could not be applied in order.
+    text_result<void> skip_truncated() {
+        auto plan = plan_;
+        plan.topics.clear();
+        for (const auto& each : transform().routes()) {
+            const bool has_several = reader_->parts().contains({each.from, 1});
+            if (has_several && !each.is_log) cuts::add_topic(plan.topics, each.from);
+        }
+        auto found = find_truncated_ends(std::move(plan), registries_);
+        if (!found) return std::unexpected(found.error());
+        for (std::size_t index = 0; index < facts_.size(); ++index)
+            inputs_[index].truncated =
+                cuts::offset_in(*found, {facts_[index].topic, facts_[index].partition});
         return {};
     }
 
@@ -217,7 +238,7 @@ class operator_query final : public local_run {
         while (facts_[last_].partition != next.partition || facts_[last_].topic != next.topic)
             last_ = (last_ + 1) % facts_.size();
         auto& from = inputs_[last_];
-        if (from.waits || !continues()) return;
+        if (from.waits || next.offset < from.truncated || !continues()) return;
         memory_.clear();
         const auto read = connect::kafka::topic_record_of(next, memory_);
         const auto taken = take(*partitions()[last_], read, now_us_);
@@ -255,6 +276,7 @@ class operator_query final : public local_run {
 
     read_plan plan_;
     query_printer& printer_;
+    connect::data::record_registries registries_;
     bool explains_;
     std::optional<time_travel> past_;
     std::unique_ptr<topic_reader> reader_;
@@ -309,8 +331,7 @@ int run_operator_query(connect::data::stream_definition definition, const broker
     definition.partitions = std::move(*partitions);
     if (!definition.partitions.empty()) made = make();
     if (!made) return refuse(made.error().front());
-    operator_query query(std::move(*made), std::move(*cluster), printer, options,
-                         definition.partitions);
+    operator_query query(std::move(*made), std::move(*cluster), printer, options, definition);
     auto done = query.prepare();
     if (done) done = query.run();
     if (!done && done.error().is_of_registry) return fail("sql", done.error().problem.reason);

@@ -227,13 +227,8 @@ void cut_reader::conclude() {
     if (!ends_.cuts_mark || cuts_end_ < *ends_.cuts_mark) return;
     ends_.cuts_mark.reset();
     if (!unnamed_) return end_catch_up();
-    // A transform that has lost its right to write cuts must not be waited for.
-    for (const auto* found : {&unnamed_->plain, &unnamed_->ordered}) {
-        for (const auto& [partition, end] : *found) {
-            const auto* writer = transform_of(partition.first);
-            if (writer != nullptr && end > covered(partition)) forget_writer(std::string(*writer));
-        }
-    }
+    note_uncut_results(unnamed_->plain);
+    note_uncut_results(unnamed_->ordered);
     align(false);
     if (!covers(covered_, unnamed_->ordered)) {
         // The merge also needs the records that other partitions have not delivered yet.
@@ -248,6 +243,23 @@ void cut_reader::conclude() {
         add_step(std::move(step));
     }
     unnamed_.reset();
+}
+
+// A reset deletes rows after a partial cut, and they belong to the next one. In any other case the
+// transform has ceased to write cuts, and must not be waited for.
+void cut_reader::note_uncut_results(const partition_offsets& ends) {
+    for (const auto& [partition, end] : ends) {
+        const auto* writer = transform_of(partition.first);
+        if (writer == nullptr || end <= covered(partition)) continue;
+        auto entry = entry_of_transform(writers_.at(*writer));
+        if (!entry.is_partial) {
+            forget_writer(std::string(*writer));
+            continue;
+        }
+        raise_offset(covered_, partition, end);
+        entry.ends[partition] = end;
+        aligner_.add(*writer, std::move(entry));
+    }
 }
 
 // Each lane gets one entry, which ends at its last cut.

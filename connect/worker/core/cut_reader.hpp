@@ -94,6 +94,7 @@ class cut_reader {
     cut_aligner::entry entry_of_transform(const cut& last) const;
     void collect_loading();
     void conclude();
+    void note_uncut_results(const partition_offsets& ends);
     void end_catch_up();
     void align(bool needs_step);
     void add_step(input_step step);

@@ -57,8 +57,8 @@ void cut_writer::warn_without_cuts(const std::string& reason) const {
         task_name(setup_), reason, table_of(setup_.component->kind));
 }
 
-write_result cut_writer::open(std::string key) {
-    key_ = key.empty() ? out_.transactional_id() : std::move(key);
+write_result cut_writer::open(const std::string& key) {
+    key_ = key.empty() ? out_.transactional_id() : key;
     cut_.outputs = outputs_of(setup_);
     if (!cut_.is_of_source()) cut_.by = "transform." + setup_.component->name;
     changes_n_ = base::wall_us();

@@ -16,7 +16,7 @@ class cut_writer {
     // Call it before the first record. If the writer has no transactions, or may not write
     // weir-cuts, records are numbered but no cuts are written. The default key is the transactional
     // id.
-    write_result open(std::string key = {});
+    write_result open(const std::string& key = {});
     bool is_open() const { return order_.n != 0; }
     bool writes_cuts() const { return writes_cuts_; }
     core::record_order next_order() {

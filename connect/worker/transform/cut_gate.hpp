@@ -17,7 +17,8 @@ class cut_gate {
   public:
     cut_gate(const task_setup& setup, topic_writer& writer);
 
-    // Before the outputs are created, which a transform without offsets lists as loading.
+    // Before the outputs are created, and before a reset changes them. Without offsets, it writes a
+    // cut that shows the results to be incomplete.
     write_result begin(bool has_offsets);
     void on_assigned() { check_at_ms_ = 0; }
     void on_revoked(group_reader& reader);

@@ -12,6 +12,7 @@
 #include "connect/worker/topics/group_offsets.hpp"
 #include "connect/worker/topics/topic_patterns.hpp"
 #include "connect/worker/topics/topic_watch.hpp"
+#include "connect/worker/transform/cut_gate.hpp"
 #include "connect/worker/transform/replay_problem.hpp"
 #include "connect/worker/transform/unwrapped_remains.hpp"
 #include "connect/worker/transform/view_remains.hpp"
@@ -433,6 +434,7 @@ read_result delete_former_rows(const task_setup& setup, row_replay::deadline unt
     done = writer.open({.transactional_id = transform_transactional_id(setup),
                         .transaction_timeout = long_transaction_timeout,
                         .needs_ownership = false});
+    if (done) done = cut_gate(setup, writer).begin(false);
     if (done) done = replay.delete_surplus(writer);
     if (!done) writer.abort();
     return done;

@@ -189,7 +189,9 @@ std::expected<void, std::string> reset_view(const task_setup& setup,
                                             std::chrono::steady_clock::time_point until) {
     if (!setup.component->is_stateful) {
         auto done = delete_remains(setup);
-        if (done) done = delete_former_rows(setup, until);
+        auto own = setup;
+        own.history = std::make_shared<task_history>();
+        if (done) done = delete_former_rows(own, until);
         if (!done) return std::unexpected(reason_of(done.error()));
         return {};
     }

@@ -34,7 +34,11 @@ connect::data::arena& comparison_memory() {
 }
 
 std::size_t label_position(std::string_view label, const datum& left, const datum& right) {
-    return position_in_labels(label, left.labels != nullptr ? left.labels : right.labels);
+    // The longer list is the one from after an ALTER TYPE ADD VALUE.
+    const bool prefers_right =
+        left.labels == nullptr ||
+        (right.labels != nullptr && right.labels->size() > left.labels->size());
+    return position_in_labels(label, prefers_right ? right.labels : left.labels);
 }
 
 // Records that were written before ALTER TYPE ADD VALUE lack the label, so = accepts any label.

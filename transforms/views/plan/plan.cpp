@@ -3,11 +3,39 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
+#include "base/text/lists.hpp"
 #include "transforms/sql/functions/resolution.hpp"
 
 namespace weir::transforms::views {
 namespace {
+
+bool extends_labels(std::string_view later, std::string_view earlier) {
+    const auto all = base::split(later, ',');
+    auto next = all.begin();
+    for (const auto label : base::split(earlier, ',')) {
+        next = std::ranges::find(next, all.end(), label);
+        if (next == all.end()) return false;
+    }
+    return true;
+}
+
+// A table shows ALTER TYPE ADD VALUE only with its next change. The longer list keeps the order of
+// the shorter one, so it does no harm if the two belong to different types.
+void share_labels(sql::row_schema& catalog) {
+    std::set<std::string> lists;
+    for (const auto& each : catalog.columns) {
+        if (each.type.is == data::encoding::label) lists.insert(each.type.labels);
+    }
+    for (auto& [name, type] : catalog.columns) {
+        if (type.is != data::encoding::label) continue;
+        for (const auto& other : lists) {
+            if (other.size() > type.labels.size() && extends_labels(other, type.labels))
+                type.labels = other;
+        }
+    }
+}
 
 sql::schema_pointer catalog_of(std::span<const input_shape> shapes, std::vector<input_use>& uses) {
     auto out = std::make_shared<sql::row_schema>();
@@ -15,6 +43,7 @@ sql::schema_pointer catalog_of(std::span<const input_shape> shapes, std::vector<
         uses.push_back({.shape = each, .catalog_index = out->columns.size()});
         if (each.schema) std::ranges::copy(each.schema->columns, std::back_inserter(out->columns));
     }
+    share_labels(*out);
     return out;
 }
 
