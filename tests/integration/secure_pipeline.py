@@ -32,6 +32,7 @@ WRITING = ("--operation", "Create", "--operation", "Write", "--operation", "Desc
 OWN_TOPICS = ("--topic", "connect-offsets", "--topic", "weir-cuts", "--topic", "weir-state.")
 RIGHTS = {
     "own": (*WRITING, "--operation", "Read", *OWN_TOPICS, *PREFIXED),
+    "history": (*WRITING, "--topic", "__weir-history"),
     "write": (*WRITING, "--topic", "shop.", *PREFIXED),
     "read": ("--operation", "Read", "--topic", "shop.", *PREFIXED),
     "group": ("--operation", "Read", "--group", "connect-", *PREFIXED),

@@ -145,6 +145,17 @@ def tokens():
     provider.stop()
 
 
+def rights_without_history():
+    """The rights that release 0.3 has asked for."""
+    with SecureNode("SASL_PLAINTEXT", acls=True, settings=QUICK) as node:
+        grant(node, *(each for each in RIGHTS if each != "history"))
+        with SecurePipeline(node.client("alice", SCRAM), "own") as pipeline:
+            pipeline.add(20, 10)
+            pipeline.expect_all()
+            pipeline.expect_health()
+            assert "keeps no history" in pipeline.log()
+
+
 def renewal(client="own", protocol="SASL_SSL"):
     """With only the documented rights, and with frames that are larger than every buffer."""
     lifetime = {"connections.max.reauth.ms": by_tier(1500, 4000)}
@@ -342,7 +353,7 @@ def main():
     if FULL or sys.argv[1:]:
         scenarios += [renewal_by_librdkafka, missing_rights, outages, dead_letters, quotas,
                       backlog_under_quota, renewal_by_nodes, without_acks, wrong_protocol,
-                      rights_of_workers]
+                      rights_of_workers, rights_without_history]
     for scenario in scenarios:
         if scenario.__name__ in sys.argv[1:] or not sys.argv[1:]:
             scenario()

@@ -69,7 +69,7 @@ std::optional<int> parse_sql(const arguments& given, sql_options& into) {
         {"--as-of", &into.as_of,
          "Read captured tables and views as their rows at that time, such as now, "
          "2026-03-01T10:00:00Z or '2 hours ago'",
-         "TIME"},
+         "TIME", "the ends of the topics"},
         {"--explain", &into.explains,
          "Run the query as a view, and print its operators with their keys and sizes"},
         {"--skip-errors", &into.skip_errors, "Skip records for which the query fails"},

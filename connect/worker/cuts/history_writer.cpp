@@ -42,7 +42,9 @@ bool history_writer::create_topic() {
                                    .configs = {{"cleanup.policy", "compact"},
                                                {"min.compaction.lag.ms", keep_ms},
                                                {"segment.bytes", "16777216"}}});
-    if (!made && failures_ == 0) {
+    if (!made && made.error().is_denied) {
+        give_up("allow Create and Write on the topic __weir-history, and restart the task");
+    } else if (!made && failures_ == 0) {
         base::log_warn(
             "{}: keeps no history for `weir sql --as-of` until it can create the "
             "compacted topic __weir-history: {}",
