@@ -7,7 +7,7 @@ import re
 from confluent_kafka.admin import ConfigResource
 
 from pipeline_process import weir
-from sync_pair import full_scenario, scenario
+from sync_pair import LARGE, full_scenario, scenario
 from views_bank import Bank
 from views_pipeline import bag, main, parse
 
@@ -186,6 +186,20 @@ def truncate_with_several_partitions(views):
         states.append(recorded(views, ROWS))
     for time, wanted in states:
         assert bag(rows(views, ROWS, time)) == wanted, time
+
+
+@full_scenario
+def unchanged_large_values(views):
+    views.source(LARGE + """create table notes(id int primary key, n int, body text);
+        insert into notes values (1, 0, large(1)), (2, 0, 'small')""")
+    views.capture["format"] = "exact"
+    views.add("total", "", "select sum(n) as n from notes")
+    views.run()
+    views.agree()
+    for count in 1, 20:
+        views.commit(*["update notes set n = n + 1 where id = 1"] * count)
+        time, wanted = recorded(views, "select * from notes")
+        assert bag(rows(views, "select * from notes", time)) == wanted
 
 
 @full_scenario

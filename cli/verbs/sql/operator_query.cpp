@@ -11,6 +11,7 @@
 #include "cli/verbs/sql/partitioned_tables.hpp"
 #include "cli/verbs/sql/truncated_ends.hpp"
 #include "connect/kafka/record_views.hpp"
+#include "transforms/sql/records/decoded_record.hpp"
 #include "transforms/views/view_transform.hpp"
 
 namespace weir::cli::verbs {
@@ -73,6 +74,7 @@ class operator_query final : public local_run {
         if (auto assigned = assign(facts_); !assigned) return assigned;
         if (auto skipped = past_ ? skip_truncated() : text_result<void>(); !skipped)
             return fail_with(skipped.error());
+        drop_partial_updates(*sample);
         return inspect(*sample);
     }
 
@@ -110,6 +112,17 @@ class operator_query final : public local_run {
     outcome fail_with(const std::string& reason) {
         printer_.fail_with(reason);
         return {};
+    }
+
+    // An update may omit its unchanged TOAST columns, so the earlier records must give the columns.
+    void drop_partial_updates(std::vector<record>& sample) {
+        transforms::sql::value_decoder decoder;
+        decoder.set_input(connect::data::stream_input::automatic, registries_);
+        decoder.start_batch();
+        std::erase_if(sample, [&](const record& each) {
+            const auto& value = decoder.decode(each, memory_);
+            return value.change == "u" && value.schema && !value.schema->omitted.empty();
+        });
     }
 
     // The partitions are read one beside the other, so a truncate could not be applied in order.
