@@ -233,7 +233,7 @@ cuts::partition_lists cut_history::partitions_at(std::int64_t time_us) {
     return out;
 }
 
-// Each change of `reloading` has a record of its own.
+// The source writes a record whenever `reloading` changes, so the heads show every load.
 bool cut_history::has_load_since(const std::string& topic, const past_moment::topic& at,
                                  const cuts::partition_offsets& first_offsets) {
     auto& writer = writers_.at(at.writer);

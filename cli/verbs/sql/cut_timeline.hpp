@@ -33,7 +33,6 @@ class cut_timeline {
     // The cuts keep only the ends of these topics.
     void restrict_to(cuts::topic_list topics);
 
-    std::size_t record_count() const { return records_.size(); }
     // An empty one if the record is damaged.
     std::shared_ptr<const cuts::history_head> head(std::size_t record);
     bool is_damaged() const { return is_damaged_; }

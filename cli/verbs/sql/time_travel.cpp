@@ -24,13 +24,6 @@ constexpr std::chrono::milliseconds answer_timeout{5000};
 // Views usually follow their source within this time.
 constexpr std::int64_t usual_lag_us = 5'000'000;
 
-cuts::topic_list sorted(const std::vector<std::string>& topics) {
-    cuts::topic_list out;
-    for (const auto& each : topics)
-        cuts::add_topic(out, each);
-    return out;
-}
-
 std::string time_text(std::int64_t time_us) {
     connect::data::arena memory;
     return std::string(sql::text_of_timestamp(time_us, {.separator = 'T', .zone = "Z"}, memory));
@@ -78,7 +71,7 @@ time_travel::time_travel(read_plan plan, wanted_time wanted, cuts::partition_lis
     : plan_(std::move(plan)),
       wanted_(wanted),
       partitions_(std::move(partitions)),
-      history_(sorted(plan_.topics)) {}
+      history_(plan_.topics) {}
 
 read_plan own_topic_plan(const cluster_access& cluster, std::string_view topic) {
     read_plan out{.cluster = cluster, .optional_topics = {std::string(topic)}};
@@ -163,7 +156,7 @@ text_result<cuts::partition_offsets> time_travel::find_ends() {
     const auto time_us = wanted_.is_now ? INT64_MAX : wanted_.time_us;
     auto found = history_.find(time_us);
     if (!found) {
-        tables_ = sorted(plan_.topics);
+        tables_ = plan_.topics;
         std::erase_if(tables_, [this](const auto& each) { return !topics_[each].is_compacted; });
         done = describe_topics();
         return std::unexpected(done ? refusal(found.error()) : done.error());
@@ -295,7 +288,9 @@ std::vector<std::string> time_travel::notices() const {
             "the source skips truncates, so rows that TRUNCATE has removed are included");
     for (const auto& each : found_.apart) {
         if (plan_.topics.size() > 1)
-            out.push_back(each + " does not follow the cuts of a source; it is read at its own");
+            out.push_back(each +
+                          " does not follow the cuts of a source; it is read at its last cut "
+                          "before that time");
     }
     for (const auto& each : plan_.topics) {
         if (found_.topics.contains(each)) continue;

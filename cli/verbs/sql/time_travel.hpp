@@ -21,7 +21,8 @@ text_result<void> read_history(const cluster_access& cluster, cut_history& into)
 
 class time_travel {
   public:
-    // `partitions` are those that the query reads in place of their tables.
+    // The topics of `plan` are sorted. `partitions` are those that the query reads in place of
+    // their tables.
     time_travel(read_plan plan, wanted_time wanted, cuts::partition_lists partitions);
 
     // The ends of the partitions at that time.

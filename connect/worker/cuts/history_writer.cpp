@@ -6,6 +6,7 @@
 #include "base/time/clock.hpp"
 #include "connect/kafka/offsets.hpp"
 #include "connect/pipeline/view_check.hpp"
+#include "connect/worker/cuts/partition_records.hpp"
 #include "connect/worker/topics/group_offsets.hpp"
 #include "connect/worker/topics/topic_ids.hpp"
 
@@ -106,13 +107,8 @@ bool history_writer::ask_cluster() {
     const auto topics =
         client ? (*client)->all_topics(query_timeout) : std::unexpected(client.error());
     if (!topics) return false;
-    std::vector<kafka::assignment> wanted;
-    for (const auto& topic : *topics) {
-        if (topic.name == core::cuts_topic || !std::ranges::binary_search(unasked_, topic.name))
-            continue;
-        for (const auto each : topic.partitions)
-            wanted.push_back({topic.name, each, kafka::from_end});
-    }
+    auto wanted = partitions_named(*topics, unasked_);
+    std::erase_if(wanted, [](const auto& each) { return each.topic == core::cuts_topic; });
     const auto found =
         wanted.empty() ? wanted : kafka::offsets_at_times(**client, wanted, query_timeout);
     std::vector<weir_partition> ids;

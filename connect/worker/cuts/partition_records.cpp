@@ -1,5 +1,7 @@
 #include "connect/worker/cuts/partition_records.hpp"
 
+#include <algorithm>
+
 #include "connect/worker/topics/group_reader.hpp"
 
 namespace weir::connect::worker {
@@ -36,6 +38,23 @@ read_result scan_records(const task_setup& setup, cut_input& cluster, const reco
     auto failure = may_heal(scanned.error().text);
     failure.is_denied = scanned.error().kind == kafka::scan_errc::denied;
     return std::unexpected(std::move(failure));
+}
+
+read_result scan_cuts(const task_setup& setup, cut_input& cluster,
+                      const std::function<bool(const kafka::message&)>& visit) {
+    return scan_records(setup, cluster,
+                        {.from = {std::string(core::cuts_topic), 0}, .open_wait_ms = 1000}, visit);
+}
+
+cut_input::partitions partitions_named(const std::vector<kafka::topic_info>& listed,
+                                       const core::topic_list& names) {
+    cut_input::partitions out;
+    for (const auto& topic : listed) {
+        if (!std::ranges::binary_search(names, topic.name)) continue;
+        for (const auto each : topic.partitions)
+            out.push_back({topic.name, each});
+    }
+    return out;
 }
 
 }  // namespace weir::connect::worker

@@ -25,6 +25,14 @@ struct record_range {
 read_result scan_records(const task_setup& setup, cut_input& cluster, const record_range& range,
                          const std::function<bool(const kafka::message&)>& visit);
 
+// The same for all of weir-cuts. It ends early at a transaction that stays open.
+read_result scan_cuts(const task_setup& setup, cut_input& cluster,
+                      const std::function<bool(const kafka::message&)>& visit);
+
+// The partitions of the listed topics that have one of these names.
+cut_input::partitions partitions_named(const std::vector<kafka::topic_info>& listed,
+                                       const core::topic_list& names);
+
 // Whether a retry would fail too. A transform can run without the right to read its outputs, and
 // without schemas for old records.
 inline bool is_lasting(const run_end& failure) {

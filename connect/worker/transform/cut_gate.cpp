@@ -35,13 +35,12 @@ std::expected<bool, run_end> has_own_cut(const task_setup& setup, cut_input& clu
         if (each.key && base::as_text(*each.key) == key) out = each.value.has_value();
         return true;
     };
-    const auto scanned = scan_records(
-        setup, cluster, {.from = {std::string(core::cuts_topic), 0}, .open_wait_ms = 1000}, visit);
+    const auto scanned = scan_cuts(setup, cluster, visit);
     if (!scanned) return std::unexpected(scanned.error());
     return out;
 }
 
-// Under an id of its own, because the task's producer may be open.
+// Uses a separate transactional id, so that the deletion does not fence the task's producer.
 void delete_own_cut(const task_setup& setup) {
     delete_cut(setup, transform_transactional_id(setup) + "-cut", cut_key(setup));
 }

@@ -30,19 +30,15 @@ std::expected<core::partition_lists, run_end> find_partitions(const task_setup& 
     if (tables.empty()) return out;
     if (auto connected = cluster.connect(); !connected) return std::unexpected(connected.error());
     const auto topics = cluster.list_topics();
-    cut_input::partitions existing;
-    bool has_cuts = false;
-    for (const auto& topic : topics.value_or(std::vector<kafka::topic_info>())) {
-        has_cuts |= topic.name == core::cuts_topic;
-        if (!std::ranges::binary_search(tables, topic.name)) continue;
-        for (const auto each : topic.partitions)
-            existing.push_back({topic.name, each});
-    }
-    const auto ends = topics ? cluster.query(existing, cut_input::bound::high) : std::nullopt;
+    const auto ends = topics
+                          ? cluster.query(partitions_named(*topics, tables), cut_input::bound::high)
+                          : std::nullopt;
     if (!ends) return std::unexpected(may_heal("the cluster does not describe the input topics"));
     for (const auto& [partition, end] : *ends) {
         if (end > 0) std::erase(tables, partition.first);
     }
+    const bool has_cuts =
+        std::ranges::count(*topics, core::cuts_topic, &kafka::topic_info::name) > 0;
     if (tables.empty() || !has_cuts) return out;
     core::partition_listing listing;
     const auto visit = [&](const kafka::message& each) {
@@ -50,8 +46,7 @@ std::expected<core::partition_lists, run_end> find_partitions(const task_setup& 
             listing.take(base::as_text(*each.key), base::as_text(*each.value));
         return true;
     };
-    const auto scanned = scan_records(
-        setup, cluster, {.from = {std::string(core::cuts_topic), 0}, .open_wait_ms = 1000}, visit);
+    const auto scanned = scan_cuts(setup, cluster, visit);
     if (!scanned && !scanned.error().is_denied) return std::unexpected(scanned.error());
     out = listing.lists();
     std::erase_if(out, [&](const auto& each) {

@@ -8,6 +8,7 @@
 #include "base/log.hpp"
 #include "base/time/clock.hpp"
 #include "connect/kafka/builtin/admin.hpp"
+#include "connect/worker/cuts/partition_records.hpp"
 #include "connect/worker/state/state_topic.hpp"
 #include "connect/worker/topics/topic_ids.hpp"
 #include "connect/worker/transform/view_state.hpp"
@@ -55,19 +56,13 @@ write_result view_output::open() {
 
 write_result view_output::begin(const std::vector<kafka::topic_info>& topics, cut_input& input) {
     core::topic_list loading;
-    cut_input::partitions existing;
     for (const auto& each : setup_.component->routes) {
         if (find(each.to) != nullptr) continue;
         const bool is_missing = !lists_topic(topics, each.to);
         targets_.push_back({.name = each.to, .was_missing = is_missing});
         if (is_missing || !transform_.status().has_published) core::add_topic(loading, each.to);
     }
-    for (const auto& topic : topics) {
-        if (!std::ranges::binary_search(loading, topic.name)) continue;
-        for (const auto each : topic.partitions)
-            existing.push_back({topic.name, each});
-    }
-    const auto ends = input.query(std::move(existing), cut_input::bound::high);
+    const auto ends = input.query(partitions_named(topics, loading), cut_input::bound::high);
     if (!ends) return std::unexpected(may_heal("cannot read the end offsets of the results"));
     // Readers wait for the first step unless there are no results yet, which is not so after a
     // reset. This run does not know the moment of those results.
