@@ -1,6 +1,7 @@
 #include "broker/coordinator/transaction_runtime.hpp"
 
 #include <algorithm>
+#include <map>
 
 #include "broker/coordinator/transaction_traces.hpp"
 
@@ -104,12 +105,25 @@ bool transaction_runtime::shares_round(const transaction::marker_work& work) con
 
 io::task<void> transaction_runtime::finish(std::shared_ptr<transaction_runtime> self,
                                            transaction::marker_work work) {
+    const auto id_of = [&self](const topic_partition& partition) {
+        const auto* topic = self->replicas_.image().topic(partition.topic);
+        return topic ? topic->id : topic_id{};
+    };
+    std::map<std::string, topic_id> written_to;
+    for (const auto& each : work.partitions)
+        written_to.try_emplace(each.topic, id_of(each));
     for (;;) {
         if (self->is_failed()) co_return;
         auto writing = self->write_(work, self->log_.partition()->leader_epoch().value());
         work.partitions = co_await std::move(writing);
         if (work.partitions.empty()) break;
         co_await io::sleep_until(self->home_, self->home_.now() + retry_after);
+        // In a later topic of the same name, the marker would make the log expect sequence 0, which
+        // is fatal to a producer that continues its sequence.
+        std::erase_if(work.partitions, [&](const topic_partition& each) {
+            const auto before = written_to.at(each.topic);
+            return before != topic_id{} && id_of(each) != before;
+        });
     }
     if (self->is_failed()) co_return;
     transaction::effects effects;

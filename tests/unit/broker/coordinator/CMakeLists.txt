@@ -5,5 +5,6 @@ weir_test(group_core_test classic_group_test.cpp group_history_test.cpp
 weir_test(transaction_core_test transaction_core_test.cpp transaction_history_test.cpp
   LINK weir_transaction_core)
 weir_test(coordinator_test group_runtime_test.cpp transaction_traces_test.cpp
+  transaction_runtime_test.cpp
   LINK weir_coordinator weir_test_support)
 weir_optimized(weir_group_core group_core_test weir_transaction_core transaction_core_test)

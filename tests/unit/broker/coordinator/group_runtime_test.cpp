@@ -13,6 +13,7 @@
 #include "broker/coordinator/runtime_table.hpp"
 #include "tests/support/fault_disk.hpp"
 #include "tests/support/manual_shard.hpp"
+#include "tests/unit/broker/coordinator/single_node.hpp"
 
 namespace weir::broker::coordinator {
 namespace {
@@ -30,27 +31,8 @@ class group_runtimes : public testing::Test {
     void start() {
         runtime_.reset();
         replicas_.reset();
-        const auto policy = [](const controller::metadata_image&, const std::string&) {
-            return replication::topic_policy{};
-        };
-        replicas_ = std::make_unique<replication::replica_manager>(
-            shard_, disk_, replication::replica_options{.self = node_id(1)}, policy,
-            std::make_shared<replication::recovered_checkpoints>());
-        protocol::topic_record topic;
-        topic.name = "__consumer_offsets";
-        topic.topic_id = offsets;
-        protocol::partition_record partition;
-        partition.topic_id = offsets;
-        partition.partition_id = partition_index(0);
-        partition.replicas = partition.isr = {node_id(1)};
-        partition.leader = node_id(1);
-        partition.leader_epoch = leader_epoch(0);
-        auto image = std::make_shared<controller::metadata_image>();
-        image->apply(topic);
-        image->apply(partition);
-        controller::metadata_delta delta;
-        delta.changed_topics.insert(offsets);
-        replicas_->apply(image, delta);
+        replicas_ = single_node(shard_, disk_);
+        create_topic(*replicas_, "__consumer_offsets", offsets);
         runtime_ = std::make_unique<group_runtime>(shard_, *replicas_, log_partition(),
                                                    group::core_options{}, cluster_);
     }
