@@ -46,6 +46,12 @@ class scope {
     virtual void note_call(std::string_view, std::span<const expression>) {}
     // Sees each quoted literal once it has its type.
     virtual void complete_constant(expression&) {}
+
+    // How many names so far, also in subqueries, meant a column of this select or of one around it.
+    struct {
+        std::size_t own = 0;
+        std::size_t outer = 0;
+    } names_found;
 };
 
 }  // namespace weir::transforms::sql

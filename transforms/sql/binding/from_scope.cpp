@@ -285,6 +285,29 @@ found_column from_scope::use(const table_column& column) {
             .is_outer = is_taken || (column.owner != &steps && steps.outer != nullptr)};
 }
 
+from_scope* from_scope::owner_of(const from_table& table) {
+    const auto is_table = [&](const from_table& each) { return &each == &table; };
+    return std::ranges::any_of(tables_, is_table) ? this : outer->owner_of(table);
+}
+
+void from_scope::count_name_in(from_scope* owner) {
+    ++owner->names_found.own;
+    for (auto* each = this; each != owner; each = each->outer)
+        ++each->names_found.outer;
+}
+
+// Postgres reads event.id in the topic shop.event as the column id. Earlier releases read a member
+// of the column event, and statements without state keep that meaning.
+void from_scope::warn_of_member_named_like_column(names_view names, int at) {
+    if (!schema_has(names[0]) || !schema_has(names[1])) return;
+    const auto* topic = table_named(state.row.alias());
+    if (topic == nullptr || topic->has_alias || !has_record(*topic)) return;
+    if (!topic->alias.ends_with("." + names[0])) return;
+    state.row.warn(at, fmt::format("{0}.{1} is a member of the column \"{0}\", not the column "
+                                   "\"{1}\"; write {0}->'{1}' or {1}",
+                                   names[0], names[1]));
+}
+
 result<found_column> from_scope::find_name(names_view names, int at, bool prefers_row) {
     const auto& name = names.front();
     if (name == "*") return refuse(at, "* is allowed only as an item of the select list");
@@ -295,15 +318,20 @@ result<found_column> from_scope::find_name(names_view names, int at, bool prefer
                                : fields.end();
         auto out = use(field == fields.end() ? known->column : *field);
         out.names_used = field == fields.end() ? 2 : 3;
+        count_name_in(this);
         return out;
     }
     const auto* table = names.size() > 1 ? qualifier_named(name) : table_named(name);
     if (table != nullptr && names.size() > 1 && names_own_member(*table, names)) table = nullptr;
+    if (table == nullptr && names.size() > 1) warn_of_member_named_like_column(names, at);
     if (table != nullptr && names.size() > 1) return find_qualified(*table, names, at);
     if (table != nullptr && is_only_assumed(tables_, name) && !is_only_assumed({table, 1}, name))
         return find_table_row(*table, at);
     for (auto* each = this; each != nullptr; each = each->outer) {
-        if (auto found = find_known(each->tables_, names, at)) return std::move(*found);
+        if (auto found = find_known(each->tables_, names, at)) {
+            count_name_in(each);
+            return std::move(*found);
+        }
     }
     // In SELECT error FROM error, a record without that member must not become the column's value.
     const bool may_be_member = table != nullptr && table->kind == table_kind::topic &&
@@ -313,7 +341,10 @@ result<found_column> from_scope::find_name(names_view names, int at, bool prefer
     bool sees_record = false;
     for (auto* each = this; each != nullptr; each = each->outer) {
         warn_of_outer_member(*each, name, at);
-        if (auto found = find_open(each->tables_, names, at)) return std::move(*found);
+        if (auto found = find_open(each->tables_, names, at)) {
+            count_name_in(each);
+            return std::move(*found);
+        }
         add_names(each->tables_, known);
         for (const auto& other : each->tables_) {
             if (names.size() > 1) known.push_back(other.alias);
@@ -329,6 +360,7 @@ result<found_column> from_scope::find_name(names_view names, int at, bool prefer
 
 result<found_column> from_scope::find_qualified(const from_table& table, names_view names, int at) {
     const auto rest = names.subspan(1);
+    count_name_in(owner_of(table));
     lookup found;
     if (rest.front() == "*") {
         found = found_value(whole_row(table, at));
@@ -348,6 +380,7 @@ result<found_column> from_scope::find_qualified(const from_table& table, names_v
 // As in Postgres, a column comes before a table of the same name. Without a schema, only each
 // record can tell whether there is such a column.
 result<found_column> from_scope::find_table_row(const from_table& table, int at) {
+    count_name_in(owner_of(table));
     auto row = whole_row(table, at);
     if (!row) return std::unexpected(row.error());
     if (has_record(table) && !state.row.schema()) {

@@ -167,6 +167,9 @@ class from_scope final : public scope {
     std::optional<std::vector<table_column>> row_fields(const syntax_node& of) const;
     bool schema_has(std::string_view name) const;
     void add_names(tables_view tables, std::vector<std::string_view>& into) const;
+    from_scope* owner_of(const from_table& table);
+    void count_name_in(from_scope* owner);
+    void warn_of_member_named_like_column(names_view names, int at);
     found_column use(const table_column& column);
 
     std::vector<from_table> tables_;

@@ -21,19 +21,6 @@ bool has_aggregate(const syntax_node& of) {
     return is_aggregate_call(of) || std::ranges::any_of(of.arguments, has_aggregate);
 }
 
-// Bit 0: the expression reads a column of the current select; bit 1: of an enclosing select.
-unsigned levels_read(const syntax_node& of, scope& names) {
-    if (of.select) return 1;
-    if (of.kind == node_kind::column) {
-        const auto found = names.find(of.names, of.at);
-        return found && found->is_outer ? 2 : 1;
-    }
-    unsigned out = 0;
-    for (const auto& each : of.arguments)
-        out |= levels_read(each, names);
-    return out;
-}
-
 expression placed_at(expression of, int at) {
     of.at = at;
     return of;
@@ -237,9 +224,7 @@ result<expression> group_binder::add_aggregate(const syntax_node& of) {
     const auto& name = of.names.back();
     const auto nodes = accumulated_nodes(of);
     if (!nodes) return std::unexpected(nodes.error());
-    // In Postgres, such an aggregate belongs to the outer select.
-    if (levels_read(of, scope_) == 2)
-        return refuse(of.at, "an aggregate in a subquery must read a column of that subquery");
+    const auto before = scope_.names_found;
     aggregate_use use{.at = of.at};
     for (const auto* each : *nodes) {
         auto bound = inner_.bind(*each);
@@ -258,6 +243,9 @@ result<expression> group_binder::add_aggregate(const syntax_node& of) {
         if (done) done = bind_clause(each, of, use);
     }
     if (!done) return std::unexpected(done.error());
+    // In Postgres, such an aggregate belongs to the outer select.
+    if (scope_.names_found.own == before.own && scope_.names_found.outer > before.outer)
+        return refuse(of.at, "an aggregate in a subquery must read a column of that subquery");
     if (of.is_distinct) order_by_arguments(use);
     if (!name.ends_with("_agg") && !is_percentile(name)) use.order.clear();
     return add_value(of, is_variance(name) ? place_variance(use) : place_aggregate(std::move(use)),

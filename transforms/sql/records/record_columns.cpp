@@ -8,6 +8,7 @@
 #include "transforms/sql/records/column_caveats.hpp"
 #include "transforms/sql/records/record_row.hpp"
 #include "transforms/sql/syntax/name_suggestion.hpp"
+#include "transforms/sql/syntax/syntax.hpp"
 
 namespace weir::transforms::sql {
 namespace {
@@ -16,6 +17,12 @@ constexpr std::size_t caveat_column_max = (1 << 15) - 1;
 
 bool is_member_access(std::string_view name) {
     return name == "(member)" || name == "->" || name == "->>";
+}
+
+// The header does not tell varchar from text, and Postgres compares them differently with char(n).
+bool compares_padded_with_text(const expression& left, const expression& right) {
+    return left.type == type{type_id::character} && right.type.element() == text_type &&
+           right.kind == expression_kind::column;
 }
 
 }  // namespace
@@ -124,6 +131,13 @@ void record_row::note_call(std::string_view name, std::span<const expression> ar
         if (each.type.caveat_column == 0) continue;
         warn(each.at, caveat_warning(shape_.schema->columns[each.type.caveat_column - 1U], name));
     }
+    if (is_comparison(name) && arguments.size() == 2 &&
+        (compares_padded_with_text(arguments[0], arguments[1]) ||
+         compares_padded_with_text(arguments[1], arguments[0])))
+        warn(arguments[0].at,
+             "a char(n) is compared with a column whose trailing spaces count here, as for text "
+             "in Postgres; if that column is a varchar, put it in rtrim(), else cast the char(n) "
+             "to text");
     if (is_member_access(name) && arguments.size() == 2 && arguments[1].is_literal_text())
         note_member(arguments[0], arguments[1]);
     if ((is_member_access(name) || name == "-") && arguments.size() == 2)

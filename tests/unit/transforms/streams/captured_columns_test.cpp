@@ -82,6 +82,24 @@ TEST(captured_columns, are_suggested_for_a_name_that_the_whole_row_lacks) {
     }
 }
 
+TEST(captured_columns, get_a_warning_where_postgres_may_read_the_statement_differently) {
+    const auto header = data::write_types_headers({.columns = {{"id", {data::encoding::character}},
+                                                               {"v", {data::encoding::text}},
+                                                               {"event", {data::encoding::json}}}});
+    const data::record_header headers[] = {{data::types_header, header.back()}};
+    const auto result_of = [&](const char* expression) {
+        return transformed({fmt::format("SELECT {} AS r FROM shop.event", expression)},
+                           {{.topic = "shop.event",
+                             .value = R"({"id":"a ","v":"a ","event":{"id":2}})",
+                             .headers = headers}});
+    };
+    EXPECT_THAT(result_of("v = id").back(), HasSubstr("put it in rtrim()"));
+    EXPECT_THAT(result_of("rtrim(v) = id"), ElementsAre(HasSubstr("true")));
+    EXPECT_THAT(result_of("v = id::text"), ElementsAre(HasSubstr("false")));
+    EXPECT_THAT(result_of("event.id").back(), HasSubstr("write event->'id' or id"));
+    EXPECT_THAT(result_of("event->'id'"), ElementsAre(HasSubstr("2")));
+}
+
 TEST(captured_columns, are_named_where_they_differ) {
     constexpr column_case cases[] = {
         {"s!o", R"("a")", "v < 'B'", "? column \"v\" is ordered by bytes"},
