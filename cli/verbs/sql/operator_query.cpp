@@ -114,14 +114,15 @@ class operator_query final : public local_run {
         return {};
     }
 
-    // An update may omit its unchanged TOAST columns, so the earlier records must give the columns.
+    // An update, or the insert of a key change, may omit unchanged TOAST columns. The other records
+    // must then give the columns.
     void drop_partial_updates(std::vector<record>& sample) {
         transforms::sql::value_decoder decoder;
         decoder.set_input(connect::data::stream_input::automatic, registries_);
         decoder.start_batch();
         std::erase_if(sample, [&](const record& each) {
             const auto& value = decoder.decode(each, memory_);
-            return value.change == "u" && value.schema && !value.schema->omitted.empty();
+            return value.schema && !value.schema->omitted.empty();
         });
     }
 
