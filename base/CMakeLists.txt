@@ -6,11 +6,12 @@ add_subdirectory(tls)
 # cmake/precompiled.cmake links this library to the targets that need it.
 weir_plugin_library(weir_std_instances std_instances.cpp)
 
+weir_plugin_library(weir_bounded_file COLD bounded_file.cpp)
+
 find_package(fmt REQUIRED)
 find_package(prometheus-cpp CONFIG REQUIRED)
 weir_library(weir_base crc32c.cpp
   COLD ensure.cpp uuid.cpp format_version.cpp log.cpp log_hiding.cpp memory.cpp metrics.cpp
   log_levels.cpp refusal_log.cpp
-  bounded_file.cpp
-  LINK weir_json weir_text weir_time fmt::fmt spdlog isal prometheus-cpp::core)
+  LINK weir_bounded_file weir_json weir_text weir_time fmt::fmt spdlog isal prometheus-cpp::core)
 add_subdirectory(http)

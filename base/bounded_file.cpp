@@ -1,7 +1,5 @@
 #include "base/bounded_file.hpp"
 
-#include <fmt/format.h>
-
 #include <array>
 #include <cerrno>
 #include <fstream>
@@ -25,7 +23,7 @@ std::expected<std::string, std::string> read_bounded(const std::filesystem::path
     }
     if (in.bad()) return std::unexpected("read error");
     if (text.size() > most)
-        return std::unexpected(fmt::format("the file is larger than {} bytes", most));
+        return std::unexpected("the file is larger than " + std::to_string(most) + " bytes");
     return text;
 }
 

@@ -33,15 +33,21 @@ function(weir_plugin_library name)
   endif()
 endfunction()
 
+# The command that adds an optional part to this build.
+function(weir_optional_command name into)
+  file(RELATIVE_PATH build ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
+  string(CONCAT command "tests/setup.sh --with ${name} && cmake -B ${build} && "
+                        "cmake --build ${build} --target weir_plugin_${name}")
+  set(${into} "${command}" PARENT_SCOPE)
+endfunction()
+
 # Writes bin/connectors/TYPE.optional, the command that `weir check` prints for a missing type.
 function(weir_describe_optional name)
   set(types ${ARGN})
   if(NOT types)
     set(types ${name})
   endif()
-  file(RELATIVE_PATH build ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
-  string(CONCAT command "tests/setup.sh --with ${name} && cmake -B ${build} && "
-                        "cmake --build ${build} --target weir_plugin_${name}")
+  weir_optional_command(${name} command)
   foreach(type ${types})
     file(WRITE ${PROJECT_BINARY_DIR}/bin/connectors/${type}.optional "${command}")
   endforeach()

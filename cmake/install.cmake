@@ -15,6 +15,9 @@ foreach(name ${optional})
             OPTIONAL)
   endif()
 endforeach()
+# Empty unless it was built. packaging/debian/stage.cmake moves it to the package weir-lake.
+install(DIRECTORY ${PROJECT_BINARY_DIR}/bin/connectors/lake DESTINATION lib/weir/connectors
+        COMPONENT program PATTERN build_command EXCLUDE)
 # An installation may have outdated copies in bin/connectors. Other plugins there keep working.
 foreach(connector ${connectors})
   set(copy "\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/bin/connectors/$<TARGET_FILE_NAME:${connector}>")

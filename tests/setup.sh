@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Installs the Debian 12 packages that build Weir and run the examples. With --tests, --sanitize or
 # --full, also those of that tier of tests. With --with NAME, also those of an optional connector;
-# the tiers and --with all include every connector. Packages that are already installed are not
+# --with lake also unpacks Apache Arrow into build/arrow. The tiers and --with all include every
+# connector. Packages that are already installed are not
 # requested again, so apt upgrades one only if a missing package depends on its newer version.
 set -euo pipefail
 packages=(
@@ -20,7 +21,14 @@ tests=(
 # The runtime needs the current libc, and an upgrade of its headers means a complete rebuild.
 sanitizers=(libclang-rt-19-dev llvm-19 python3-psycopg2)
 # The packages of each optional connector: [NAME]="PACKAGE...".
-declare -A optional=()
+declare -A optional=([lake]="python3-pip")
+# Apache Arrow, from the wheel of its makers, by the machine's architecture.
+arrow_version=26.0.1
+declare -A arrow_hashes=(
+  [x86_64]=39cb0f2418282c24bea6ceda77b03e5a8f0a5766b63a8bf194d4e2a2c423548c
+  [aarch64]=22a96a225de107eb9acd1ad9a818198ca832df2a4c0952412f754a7ed2105a98)
+arrow=$(dirname "${BASH_SOURCE[0]}")/../build/arrow
+wants_arrow=
 
 add_connector() {
   local names=("$1") name more
@@ -32,6 +40,7 @@ add_connector() {
     fi
     read -ra more <<< "${optional[$name]}"
     packages+=("${more[@]}")
+    [ "$name" != lake ] || wants_arrow=1
   done
 }
 while [ $# -gt 0 ]; do
@@ -49,17 +58,38 @@ for package in "${packages[@]}"; do
   [ "$(dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null)" = installed ] ||
     missing+=("$package")
 done
-[ ${#missing[@]} -gt 0 ] || exit 0
-sudo=; [ "$(id -u)" = 0 ] || sudo=sudo
-echo "setup: installing ${missing[*]}"
-# The examples and tests start private Postgres servers, so the package must not create a
-# system-wide one. The setting is removed after the installation.
-setting=/etc/postgresql-common/createcluster.d/weir.conf
-if [[ " ${missing[*]} " == *" postgresql-15 "* ]]; then
-  trap '$sudo rm -f "$setting"' EXIT
-  $sudo mkdir -p "${setting%/*}"
-  echo 'create_main_cluster = false' | $sudo tee "$setting" > /dev/null
-fi
-$sudo apt-get update -q
-$sudo env DEBIAN_FRONTEND=noninteractive \
-  apt-get install -y -q --no-install-recommends --no-upgrade "${missing[@]}"
+
+install_packages() {
+  sudo=; [ "$(id -u)" = 0 ] || sudo=sudo
+  echo "setup: installing ${missing[*]}"
+  # The examples and tests start private Postgres servers, so the package must not create a
+  # system-wide one. The setting is removed after the installation.
+  setting=/etc/postgresql-common/createcluster.d/weir.conf
+  if [[ " ${missing[*]} " == *" postgresql-15 "* ]]; then
+    trap '$sudo rm -f "$setting"' EXIT
+    $sudo mkdir -p "${setting%/*}"
+    echo 'create_main_cluster = false' | $sudo tee "$setting" > /dev/null
+  fi
+  $sudo apt-get update -q
+  $sudo env DEBIAN_FRONTEND=noninteractive \
+    apt-get install -y -q --no-install-recommends --no-upgrade "${missing[@]}"
+}
+
+unpack_arrow() {
+  local hash=${arrow_hashes[$(uname -m)]:?Apache Arrow has no wheel for this architecture}
+  [ "$(cat "$arrow/ready" 2> /dev/null)" != "$hash" ] || return 0
+  echo "setup: downloading Apache Arrow $arrow_version"
+  rm -rf "$arrow"
+  mkdir -p "$arrow/wheel"
+  echo "pyarrow==$arrow_version --hash=sha256:$hash" > "$arrow/wheel/requirements.txt"
+  /usr/bin/python3 -m pip download -q --disable-pip-version-check --only-binary :all: --no-deps \
+    --require-hashes -r "$arrow/wheel/requirements.txt" -d "$arrow/wheel"
+  /usr/bin/python3 -m zipfile -e "$arrow"/wheel/*.whl "$arrow/wheel"
+  mv "$arrow"/wheel/pyarrow/{include,libarrow.so.*,libparquet.so.*} \
+    "$arrow"/wheel/*.dist-info/licenses/* "$arrow"
+  rm -r "$arrow/wheel"
+  echo "$hash" > "$arrow/ready"
+}
+
+[ ${#missing[@]} = 0 ] || install_packages
+[ -z "$wants_arrow" ] || unpack_arrow

@@ -1,1 +1,2 @@
-weir_plugin_library(weir_time clock.cpp time_text.cpp time_zone.cpp LINK weir_text)
+weir_plugin_library(weir_time clock.cpp postgres_time.cpp time_text.cpp time_zone.cpp
+  LINK weir_text)

@@ -179,10 +179,12 @@ typedef enum weir_option_flag {
        which expand to numbers or dates. */
     WEIR_OPTION_WRITES_FILES = 8,
     /* What the value can hold. Set at most one of these four. */
-    WEIR_OPTION_ADDRESS = 16,    /* URLs, HOST:PORT or a DSN; the host hides its login */
-    WEIR_OPTION_HEADERS = 32,    /* HTTP headers; the host hides their values */
-    WEIR_OPTION_KEY_FILE = 64,   /* a key or password file, kept from connectors created by REST */
-    WEIR_OPTION_TRUST_FILE = 128 /* a file of authorities, which those may share but not change */
+    WEIR_OPTION_ADDRESS = 16,     /* URLs, HOST:PORT or a DSN; the host hides its login */
+    WEIR_OPTION_HEADERS = 32,     /* HTTP headers; the host hides their values */
+    WEIR_OPTION_KEY_FILE = 64,    /* a key or password file, kept from connectors created by REST */
+    WEIR_OPTION_TRUST_FILE = 128, /* a file of authorities, which those may share but not change */
+    /* With WEIR_OPTION_WRITES_FILES: a path that begins with s3:// names objects, not files. */
+    WEIR_OPTION_OBJECT_PATH = 256
 } weir_option_flag;
 
 /* name: as in the pipeline file, "batch.max" for max in the table batch.
@@ -470,6 +472,10 @@ typedef struct weir_sink_wish {
     uint32_t cuts;
     /* With `cuts`: the bytes of keys and values at which a put() is full. 0: no limit. */
     uint32_t bytes_max;
+    /* 1: WEIR_RETRY from put() is never the fault of its records. When the option retry.for has
+     * passed, the task fails instead of treating them as bad. */
+    uint32_t keeps_records;
+    uint32_t reserved;
 } weir_sink_wish;
 
 /* The result for one record of put(). `reason` must stay valid until the task's next call. */

@@ -57,13 +57,17 @@ std::string_view chosen_value(const key_rule& rule, std::string_view value, tabl
 void set_option(const key_rule& rule, table_draft& draft) {
     auto value = draft.take(rule.key);
     const auto* given = draft.find(rule.key);
-    if (given != nullptr && rule.form == value_form::verbatim) {
+    if (given != nullptr &&
+        (rule.form == value_form::verbatim || rule.form == value_form::java_text)) {
         value = given->verbatim;
     } else if (value.empty() && rule.initial != nullptr) {
         value = rule.initial;
     } else if (value.empty()) {
         return rule.is_required ? draft.report_missing(rule.key) : void();
     }
+    const bool is_off = rule.action == key_action::copy && *rule.values != '\0' &&
+                        has_value(draft, {.name = rule.key, .value = value}, rule.values);
+    if (is_off) return;
     if (rule.action == key_action::choose) {
         value = chosen_value(rule, value, draft);
         if (value.empty()) return;

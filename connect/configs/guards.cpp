@@ -77,6 +77,7 @@ void check_file_options(const pipeline::component& component, const sdk::confine
                                  (row->content & WEIR_OPTION_KEY_FILE) != 0 || names_file(name) ||
                                  (!component.traits.declares_files && looks_like_path(text));
             if (!is_file || text.empty()) return;
+            if ((row->content & WEIR_OPTION_OBJECT_PATH) != 0 && text.starts_with("s3://")) return;
             if (name == "database.sslrootcert" && text == "system") return;
             // The file source checks its patterns again after expanding them.
             if (row->reads_files && component.traits.declares_files) std::erase(text, '\\');

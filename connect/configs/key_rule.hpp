@@ -9,7 +9,7 @@
 namespace weir::connect::configs {
 
 enum class key_action : std::uint8_t {
-    copy,    // sets `option` to the key's value, in `form`
+    copy,    // sets `option` to the key's value, in `form`, unless that is one of `values`
     choose,  // sets `option` by `values`: "true=gzip|false=none"; "fail=" sets nothing
     fix,     // sets `option` to `initial`
     ignore,  // a warning, unless the value is one of `values`
@@ -27,6 +27,11 @@ enum class value_form : std::uint8_t {
     url_template,
     headers,        // "A:b|C:d", with header.separator
     comma_headers,  // "A:b,C:d"
+    java_text,      // verbatim, with escapes such as \n
+    // A bucket, to which the other keys add the names of the objects.
+    confluent_objects,
+    aiven_objects,
+    name_part,  // one of those other keys
 };
 
 struct key_rule {

@@ -1,8 +1,10 @@
 #include "connect/configs/value_forms.hpp"
 
+#include "base/json/escape.hpp"
 #include "base/text/ascii.hpp"
 #include "base/text/glob.hpp"
 #include "config/units.hpp"
+#include "connect/configs/object_names.hpp"
 #include "connect/pipeline/connect_keys.hpp"
 
 namespace weir::connect::configs {
@@ -94,6 +96,19 @@ void set_duration(const key_rule& rule, std::string_view number, table_draft& dr
     draft.set({rule.key, rule.option}, std::string(number).append(unit));
 }
 
+// Java's escapes are nearly those of JSON.
+std::string unescaped(std::string_view text) {
+    std::string out;
+    base::json::append_unescaped(out, text);
+    return out;
+}
+
+void set_objects(const key_rule& rule, std::string_view bucket, table_draft& draft) {
+    const auto names = rule.form == value_form::aiven_objects ? aiven_object_names(draft)
+                                                              : confluent_object_names(draft);
+    draft.set({rule.key, rule.option}, std::string("s3://").append(bucket) + '/' + names);
+}
+
 }  // namespace
 
 void set_in_form(const key_rule& rule, std::string_view value, table_draft& draft) {
@@ -113,6 +128,13 @@ void set_in_form(const key_rule& rule, std::string_view value, table_draft& draf
         case value_form::headers:
         case value_form::comma_headers:
             return set_headers(rule, value, draft);
+        case value_form::java_text:
+            return draft.set({rule.key, rule.option}, unescaped(value));
+        case value_form::confluent_objects:
+        case value_form::aiven_objects:
+            return set_objects(rule, value, draft);
+        case value_form::name_part:
+            return;
     }
 }
 

@@ -146,7 +146,7 @@ void value_decoder::take_avro(const avro_record& read) {
 const schema_pointer& value_decoder::types_of(const data::schema& schema) {
     auto& known = by_struct_[&schema];
     if (!known) [[unlikely]]
-        known = std::make_shared<row_schema>(types_with_initials(schema));
+        known = std::make_shared<row_schema>(types_with_initials(schema), "", &schema);
     return known;
 }
 
@@ -283,17 +283,17 @@ bool value_decoder::use_schema(std::string_view text, data::arena& memory) {
     auto known = by_text_.find(text);
     if (known == by_text_.end()) {
         if (by_text_.size() >= schemas_max) by_text_.clear();
-        data::schema_store store;
+        auto store = std::make_shared<data::schema_store>();
         const auto tree = reader_.read(text, memory, json_numbers::raw).value_or(data::make_null());
-        const auto* schema = schema_of_json(tree, memory, store, false).value_or(nullptr);
+        const auto* schema = schema_of_json(tree, memory, *store, false).value_or(nullptr);
         // With an empty schema, or a struct with an unusable field, the payload has no types.
         const auto* kind = member_of_kind(tree, "type", WEIR_STRING);
         const bool is_struct = kind != nullptr && data::text(*kind) == "struct";
         const bool is_empty = tree.kind == WEIR_MAP && tree.count == 0;
         connect_schema made{.is_valid = schema != nullptr || is_struct || is_empty};
         if (schema != nullptr && schema->type == WEIR_STRUCT)
-            made.row =
-                std::make_shared<row_schema>(types_with_initials(*schema), std::string(text));
+            made.row = std::make_shared<row_schema>(types_with_initials(*schema), std::string(text),
+                                                    schema, std::move(store));
         known = by_text_.emplace(text, std::move(made)).first;
     }
     out_.schema = known->second.row;

@@ -18,6 +18,9 @@ struct avro_record;
 
 struct row_schema : data::row_types {
     std::string text = {};  // Connect's schema, if the record has one beside its payload
+    // The schema that the types were read from, for nested columns. Null after a header.
+    const data::schema* declared = nullptr;
+    std::shared_ptr<data::schema_store> declared_store = {};  // null: it outlives the decoder
 
     bool is_of_transform() const { return role != data::record_role::captured; }
 };

@@ -72,6 +72,17 @@ void rename_omitted(data::row_types& types, const field_renames& renames) {
     });
 }
 
+void rename_details(data::row_types& types, const field_renames& renames) {
+    if (renames.empty() || types.details.empty()) return;
+    std::vector<std::string> renamed;
+    for (const auto& each : types.columns) {
+        const auto former = renames.find(each.name);
+        const auto digits = details_in(types, former == renames.end() ? each.name : former->second);
+        if (!digits.empty()) renamed.push_back(each.name + '\n' + std::string(digits));
+    }
+    types.details = std::move(renamed);
+}
+
 // A member keeps its type if its value is the same. Transforms may write a float differently.
 data::row_types surviving_types(const decoded_record& original, const data::value& row,
                                 const field_renames& renames) {
@@ -91,6 +102,7 @@ data::row_types surviving_types(const decoded_record& original, const data::valu
         if (known->name != column.name) out.renamed.push_back(column.name);
     }
     if (!out.omitted.empty()) rename_omitted(out, renames);
+    rename_details(out, renames);
     return out;
 }
 
@@ -102,6 +114,7 @@ data::row_types surviving_types(const decoded_record& original, const data::valu
     auto out = std::make_shared<row_schema>(declared);
     out->columns = transformed;
     rename_omitted(*out, renames);
+    rename_details(*out, renames);
     if (plain->columns.size() != declared.columns.size()) return out;
     for (auto& each : out->columns) {
         const auto* known = origin_of(each.name, plain->columns, renames);
@@ -141,6 +154,7 @@ data::value row_converter::convert(const data::topic_record& record,
     const auto renames = applied_renames(renames_, *decoded.row);
     decoded.row = with_original_digits(original, *decoded.row, renames, memory);
     auto types = *original.schema;
+    types.declared = nullptr;  // a step may have changed a nested value
     static_cast<data::row_types&>(types) = surviving_types(original, *decoded.row, renames);
     if (!transformed_schema_ || static_cast<const data::row_types&>(types) != *transformed_schema_)
         transformed_schema_ = std::make_shared<row_schema>(std::move(types));
@@ -185,7 +199,8 @@ data::value row_converter::form_of(const decoded_record& decoded, data::arena& m
     if (decoded.schema && decoded.row != nullptr) {
         if (schemas_.size() >= row_schemas_max) schemas_.clear();
         auto& known = schemas_[decoded.schema];
-        if (known == nullptr) known = data::schema_of(*decoded.schema, store_);
+        if (known == nullptr)
+            known = data::schema_of(*decoded.schema, store_, decoded.schema->declared);
         fields[1].schema = known;
     }
     return data::make_struct(fields, form_schema_);

@@ -52,7 +52,41 @@ constexpr std::pair<std::string_view, caveat> logical_caveats[] = {
 // Every record repeats the labels of its enums.
 constexpr std::size_t labels_bytes_max = 512;
 
+const schema* nested_schema(const schema* declared, const typed_column& column) {
+    if (declared == nullptr || column.type.is != encoding::untyped) return nullptr;
+    const auto& row = row_of(*declared);
+    const auto index = field_index(row, column.name);
+    const auto* found = index ? row.fields[*index].schema : nullptr;
+    return found != nullptr && column_type_of(*found) == column.type ? found : nullptr;
+}
+
 }  // namespace
+
+std::string details_of(const schema& of) {
+    const auto& element = of.type == WEIR_ARRAY && of.item != nullptr ? *of.item : of;
+    if (const auto hint = parameter_of(element, details_hint)) return std::string(*hint);
+    if (element.type == WEIR_ARRAY) return element_details(element);
+    const auto precision = parameter_of(element, "connect.decimal.precision");
+    const auto scale = parameter_of(element, "scale");
+    return precision && scale ? std::string(*precision).append(",").append(*scale) : "";
+}
+
+std::string element_details(const schema& array) {
+    const auto* element = &array;
+    while (element->type == WEIR_ARRAY && element->item != nullptr)
+        element = element->item;
+    if (element->type == WEIR_ARRAY) return {};
+    const auto type = column_type_of(*element);
+    return std::string("[") + static_cast<char>(type.is) + std::to_string(type.scale) + '/' +
+           details_of(*element);
+}
+
+std::string_view details_in(const row_types& types, std::string_view column) {
+    for (const std::string_view each : types.details) {
+        if (each.substr(0, each.rfind('\n')) == column) return each.substr(column.size() + 1);
+    }
+    return {};
+}
 
 column_type column_type_of(const schema& of) {
     const bool is_array = of.type == WEIR_ARRAY && of.item != nullptr;
@@ -106,8 +140,11 @@ row_types types_of(const schema& of) {
     const auto& row = row_of(of);
     const bool is_event = &row != &of;
     row_types out;
-    for (const auto& each : std::span(row.fields, row.field_count))
+    for (const auto& each : std::span(row.fields, row.field_count)) {
         out.columns.push_back({std::string(view(each.name)), column_type_of(*each.schema)});
+        if (const auto digits = details_of(*each.schema); !digits.empty())
+            out.details.push_back(out.columns.back().name + '\n' + digits);
+    }
     for (const auto& each : std::span(row.parameters, row.parameter_count)) {
         if (view(each.key) == omitted_hint) out.omitted.emplace_back(view(each.value));
         if (view(each.key) == renamed_hint) out.renamed.emplace_back(view(each.value));
@@ -123,15 +160,22 @@ row_types types_of(const schema& of) {
     return out;
 }
 
-const schema* schema_of(const row_types& types, schema_store& store) {
+const schema* schema_of(const row_types& types, schema_store& store, const schema* declared) {
     schema_parts row{.type = WEIR_STRUCT};
-    for (const auto& [name, type] : types.columns) {
+    for (const auto& each : types.columns) {
+        const auto& [name, type] = each;
+        if (const auto* nested = nested_schema(declared, each)) {
+            row.fields.push_back({text_of(name), store.keep_all(*nested)});
+            continue;
+        }
         const auto hint = static_cast<char>(type.is) + std::to_string(type.scale);
         const auto letter = static_cast<char>(type.differs);
         schema_parts column{.optional = true};
         column.parameters = {{text_of(encoding_hint), text_of(hint)},
                              {text_of(caveat_hint), {&letter, letter == 0 ? 0U : 1U}},
                              {text_of("allowed"), text_of(type.labels)}};
+        if (const auto digits = details_in(types, name); !digits.empty())
+            column.parameters.push_back({text_of(details_hint), text_of(digits)});
         const auto* kept = store.keep(column);
         if (type.is_array) kept = store.keep({.type = WEIR_ARRAY, .optional = true, .item = kept});
         row.fields.push_back({text_of(name), kept});

@@ -24,6 +24,7 @@ inline constexpr std::string_view definition_key_prefix = R"({"__weir.definition
 inline constexpr std::string_view hint_prefix = "__weir.";
 inline constexpr std::string_view encoding_hint = "__weir.encoding";  // a letter; a scale
 inline constexpr std::string_view caveat_hint = "__weir.caveat";      // a letter
+inline constexpr std::string_view details_hint = "__weir.details";    // see details_of()
 inline constexpr std::string_view array_hint = "__weir.array";        // the string is an array
 inline constexpr std::string_view omitted_hint = "__weir.omitted";    // of a row; one per column
 inline constexpr std::string_view renamed_hint = "__weir.renamed";    // likewise
@@ -146,6 +147,9 @@ struct row_types {
     std::vector<std::string> aliases = {};   // the values of alias_hint
     std::vector<std::string> defaults = {};  // of default_hint, unless the row is of a table
     std::vector<std::string> initials = {};  // of initial_hint
+    // A column's name, a line feed, and its details_hint. No part of its type, because older
+    // records of the same column lack it.
+    std::vector<std::string> details = {};
 
     bool operator==(const row_types&) const = default;
 };
@@ -157,9 +161,16 @@ column_type column_type_of(const schema& of);
 const schema& row_of(const schema& of);
 // The fields of a struct; for a Debezium event, those of its row.
 row_types types_of(const schema& of);
-// The reverse of types_of(), without the role. Only the hints of the fields describe the values.
+// What the column's type does not say, as in `;n` of FORMAT.md: "P,S" of a decimal or an array of
+// decimals, or element_details() of an array of arrays. May be empty.
+std::string details_of(const schema& of);
+std::string element_details(const schema& array);
+std::string_view details_in(const row_types& types, std::string_view column);
+// The reverse of types_of(), without the role. Only the hints of the fields describe the values,
+// except that nested columns keep their schemas in `declared`, from which the types were read.
 class schema_store;
-const schema* schema_of(const row_types& types, schema_store& store);
+const schema* schema_of(const row_types& types, schema_store& store,
+                        const schema* declared = nullptr);
 // Whether the schema is that of a Debezium event or row.
 bool is_captured_table(const schema& of);
 

@@ -4,6 +4,8 @@
 #include <charconv>
 
 #include "base/crc32c.hpp"
+#include "base/text/lists.hpp"
+#include "base/text/numbers.hpp"
 #include "connect/data/column_types.hpp"
 
 namespace weir::connect::data {
@@ -34,6 +36,25 @@ void append_type(const column_type& of, std::string& out) {
     if (has_scale(of.is)) out += std::to_string(of.scale);
     if (of.is == encoding::label) append_sized_text(of.labels, out);
     if (of.differs != caveat::none) out += {'!', static_cast<char>(of.differs)};
+}
+
+// "3:10,2 4:5,0": the index of each column with its digits.
+std::string details_text(const row_types& types) {
+    std::string out;
+    for (std::size_t index = 0; index < types.columns.size(); ++index) {
+        const auto digits = details_in(types, types.columns[index].name);
+        if (!digits.empty()) out += fmt::format("{}{}:{}", out.empty() ? "" : " ", index, digits);
+    }
+    return out;
+}
+
+void read_details(std::string_view text, row_types& into) {
+    for (auto each : base::split(text, ' ')) {
+        const auto index = base::take_number<std::size_t>(each);
+        if (index && *index < into.columns.size() && each.starts_with(':'))
+            into.details.push_back(
+                fmt::format("{}\n{}", into.columns[*index].name, each.substr(1)));
+    }
 }
 
 // Each function consumes its part of the text, and returns false if the part is not there.
@@ -87,6 +108,7 @@ std::vector<std::string> write_types_headers(const row_types& types) {
     for (const auto& each : types.omitted)
         append_sized_text(each, second.append(";o"));
     if (!types.placeholder.empty()) append_sized_text(types.placeholder, second.append(";p"));
+    if (!types.details.empty()) append_sized_text(details_text(types), second.append(";n"));
     if (types.is_exact) second.append(";x(0)");
     if (!types.filled.empty()) append_sized_text(types.filled, second.append(";f"));
     const bool is_captured = types.role == record_role::captured;
@@ -124,6 +146,7 @@ std::optional<row_types> read_types_header(std::string_view header, const value&
         if (key == 'o') out.omitted.push_back(item);
         if (key == 'p') out.placeholder = item;
         if (key == 'f') out.filled = item;
+        if (key == 'n') read_details(item, out);
         if (key == 'x') out.is_exact = true;
     }
     if (!from.rest.empty()) return std::nullopt;

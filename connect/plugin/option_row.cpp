@@ -188,8 +188,9 @@ std::string hint(const option_row& of, const document_value& value) {
 }  // namespace
 
 std::vector<option_row> rows_of(const weir_connector& from) {
-    constexpr std::uint32_t content_flags =
-        WEIR_OPTION_ADDRESS | WEIR_OPTION_HEADERS | WEIR_OPTION_KEY_FILE | WEIR_OPTION_TRUST_FILE;
+    constexpr std::uint32_t content_flags = WEIR_OPTION_ADDRESS | WEIR_OPTION_HEADERS |
+                                            WEIR_OPTION_KEY_FILE | WEIR_OPTION_TRUST_FILE |
+                                            WEIR_OPTION_OBJECT_PATH;
     std::vector<option_row> out;
     for (std::uint32_t index = 0; index < from.option_count; ++index) {
         const auto& each = *from.options[index];

@@ -30,7 +30,7 @@ struct option {
     std::string_view text = {};
     bool reads_files = false;   // WEIR_OPTION_READS_FILES
     bool writes_files = false;  // WEIR_OPTION_WRITES_FILES
-    // WEIR_OPTION_ADDRESS, WEIR_OPTION_HEADERS, WEIR_OPTION_KEY_FILE or WEIR_OPTION_TRUST_FILE.
+    // WEIR_OPTION_ADDRESS, _HEADERS, _KEY_FILE, _TRUST_FILE or _OBJECT_PATH.
     uint32_t content = 0;
 };
 

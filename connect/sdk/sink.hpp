@@ -79,14 +79,16 @@ struct sink_functions {
                               weir_sink_wish* wish, weir_error* error) {
         return guarded(error, [&] {
             std::unique_ptr<sink> made;
-            // The structure of an older host ends before `cuts`.
-            const auto size =
-                wish->size < sizeof(*wish) ? offsetof(weir_sink_wish, cuts) : sizeof(*wish);
+            // The structure of an older host ends before `cuts` or `keeps_records`.
+            constexpr auto cuts_end = offsetof(weir_sink_wish, keeps_records);
+            const auto size = wish->size < cuts_end
+                                  ? offsetof(weir_sink_wish, cuts)
+                                  : std::min<std::size_t>(wish->size, sizeof(*wish));
             weir_sink_wish whole = {};
             std::memcpy(&whole, wish, size);
             auto ended = Sink::create(host(from), settings(*given), whole, made);
             std::memcpy(wish, &whole, size);
-            if (whole.cuts != 0 && size < sizeof(whole))
+            if (whole.cuts != 0 && size < cuts_end)
                 return fatal("this sink needs a newer version of Weir");
             if (ended.is_ok()) *task = made.release();
             return ended;

@@ -5,13 +5,12 @@ set(source_files
   source/log_time.cpp source/position.cpp source/reader.cpp source/text_encoding.cpp
   source/position_outbox.cpp source/scheduler.cpp source/scheduler_rest.cpp source/tracker.cpp
   source/unfinished.cpp)
-set(sink_files
-  sink/file_sink.cpp sink/output_file.cpp
-  sink/partition_files.cpp sink/path_template.cpp sink/rows.cpp
-  sink/value_text.cpp)
+set(sink_files sink/file_sink.cpp sink/parquet_file.cpp sink/partition_files.cpp sink/text_file.cpp)
 set(cold_files
   sink/index.cpp sink/posix_disk.cpp sink/set_offsets.cpp source/named_position.cpp
-  sink/appended_file.cpp sink/options.cpp sink/partition_lock.cpp sink/written_path.cpp
+  sink/appended_file.cpp sink/options.cpp sink/partition_lock.cpp sink/partition_store.cpp
+  sink/bucket_writer.cpp sink/object_upload.cpp sink/partition_objects.cpp sink/sink_figures.cpp
+  sink/sink_setup.cpp
   source/age_name.cpp source/align.cpp source/catalog.cpp source/catalog_links.cpp
   source/family.cpp source/generations.cpp source/lineage.cpp source/match.cpp source/missing.cpp
   source/options.cpp source/own_files.cpp source/reader_rotation.cpp source/reader_start.cpp
@@ -19,7 +18,7 @@ set(cold_files
   source/written_path.cpp sink/plan.cpp source/plan.cpp)
 
 weir_connector(file ${source_files} ${sink_files} COLD ${cold_files}
-  LINK weir_compress weir_regex)
+  LINK weir_compress weir_files weir_regex)
 # Tests replace these.
 set_source_files_properties(source/disk.cpp source/watcher.cpp
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -21,7 +21,7 @@ weir_connector(postgres
   source/position_writer.cpp source/stream_phase.cpp source/stream/assembler.cpp
   source/stream/key_collisions.cpp source/stream/spill_disk.cpp source/stream/transaction_log.cpp
   source/stream_events.cpp types/decode.cpp types/shape_values.cpp types/text_bytes.cpp
-  types/text_decimal.cpp types/text_nested.cpp types/text_time.cpp
+  types/text_decimal.cpp types/text_nested.cpp
   COLD database/catalogue.cpp database/catalogue_publications.cpp database/catalogue_tables.cpp
   database/confined_dsn.cpp database/dsn.cpp database/failure.cpp database/open_transactions.cpp
   database/opening.cpp database/session.cpp sink/cautions.cpp sink/check.cpp

@@ -27,3 +27,24 @@ endforeach()
 # Permissions must not depend on the builder's umask. Only systemd reads the passwords.
 execute_process(COMMAND chmod -R u=rwX,go=rX ${root} COMMAND_ERROR_IS_FATAL ANY)
 file(CHMOD ${root}/etc/weir/environment PERMISSIONS OWNER_READ OWNER_WRITE)
+
+# Parquet's libraries are the package weir-lake, because they are twice the size of all the rest.
+set(lake ${root}-lake)
+set(libraries usr/lib/weir/connectors/lake)
+if(NOT EXISTS ${root}/${libraries}/libweir_parquet.so)
+  message(STATUS "weir-lake is not packed; run tests/setup.sh --with lake, and build again")
+  file(REMOVE_RECURSE ${root}/${libraries})
+  return()
+endif()
+file(REMOVE_RECURSE ${lake})
+file(MAKE_DIRECTORY ${lake}/usr/lib/weir/connectors)
+file(RENAME ${root}/${libraries} ${lake}/${libraries})
+file(COPY ${root}/usr/share/doc/weir/copyright DESTINATION ${lake}/usr/share/doc/weir-lake)
+execute_process(COMMAND ${CPACK_WEIR_STRIP} ${lake}/${libraries}/libweir_parquet.so
+                COMMAND_ERROR_IS_FATAL ANY)
+execute_process(COMMAND dpkg --print-architecture OUTPUT_VARIABLE architecture
+                OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
+configure_file(${here}/lake-control.in ${lake}/DEBIAN/control @ONLY)
+execute_process(COMMAND chmod -R u=rwX,go=rX ${lake} COMMAND_ERROR_IS_FATAL ANY)
+execute_process(COMMAND dpkg-deb -Zzstd --root-owner-group --build ${lake}
+                        ${CPACK_PACKAGE_DIRECTORY} COMMAND_ERROR_IS_FATAL ANY)

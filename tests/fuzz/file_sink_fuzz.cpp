@@ -2,48 +2,49 @@
 // name leads out of its directory; what was read and written is read the same again.
 #include <string>
 
+#include "connect/files/path_template.hpp"
+#include "connect/files/rows.hpp"
+#include "connect/files/written_path.hpp"
 #include "connectors/file/sink/index.hpp"
-#include "connectors/file/sink/path_template.hpp"
-#include "connectors/file/sink/rows.hpp"
-#include "connectors/file/sink/written_path.hpp"
 #include "connectors/generator/field_template.hpp"
 #include "tests/fuzz/target.hpp"
 
 namespace weir::fuzz {
 namespace {
 
+namespace files = connect::files;
 namespace sink = connectors::file::sink;
 namespace generator = connectors::generator;
 
 void try_index(const std::string& text) {
     const auto read = sink::parse_index(text);
     for (const auto& each : read.finished)
-        require(sink::is_safe(sink::name_of(each.bucket, each.first)));
+        require(files::is_safe(files::name_of(each.bucket, each.first)));
     for (const auto& each : read.begun)
-        require(sink::is_safe(sink::name_of(each.bucket, each.first)));
+        require(files::is_safe(files::name_of(each.bucket, each.first)));
     const auto again = sink::parse_index(sink::to_lines(read));
     require(again.finished == read.finished && again.begun == read.begun);
     require(again.floor == read.floor && again.topic == read.topic);
 }
 
 void try_path(const std::string& path, const std::string& key, std::int64_t time) {
-    (void)sink::doubt_of(path);
-    const auto plain = sink::path_of(path, "/h");
+    (void)files::doubt_of(path);
+    const auto plain = files::path_of(path, "/h");
     if (!plain) return require(!plain.error().empty());
-    auto parsed = sink::path_template::parse(*plain);
+    auto parsed = files::path_template::parse(*plain);
     if (!parsed) return;
     if (auto zone = base::time_zone::of_rule(key)) parsed->set_zone(std::move(*zone));
     const auto name =
         parsed->bucket({.topic = key, .partition = 1, .timestamp_ms = time, .key = key});
-    if (name) require(sink::is_safe(*name) && sink::is_safe(sink::name_of(*name, time)));
+    if (name) require(files::is_safe(*name) && files::is_safe(files::name_of(*name, time)));
     const auto span = parsed->span(time);
     require(span.from_ms <= time && time <= span.until_ms);
 }
 
 void try_csv(const std::string& json) {
-    sink::row_options options;
-    options.format = sink::row_format::csv;
-    sink::row_writer writer(options);
+    files::row_options options;
+    options.format = files::row_format::csv;
+    files::row_writer writer(options);
     weir_value value = {};
     value.kind = WEIR_JSON;
     value.count = static_cast<std::uint32_t>(json.size());
@@ -52,10 +53,10 @@ void try_csv(const std::string& json) {
     const auto reason = writer.append(out, value);
     require(reason.empty() != out.empty());
     if (out.empty()) return;
-    sink::row_end_finder whole(options);
+    files::row_end_finder whole(options);
     whole.take(out);
     require(whole.end() == out.size());
-    sink::row_end_finder torn(options);
+    files::row_end_finder torn(options);
     torn.take(std::string_view(out).substr(0, out.size() - 1));
     require(torn.end() < out.size());
 }
@@ -86,7 +87,11 @@ std::vector<base::bytes> seeds() {
                                          .floor = 5,
                                          .begun = {{9, "a/{offset}.jsonl"}},
                                          .finished = {{5, 8, 1000, "a/{offset:20}.jsonl"}}};
+    auto of_bucket = index;
+    of_bucket.serial = of_bucket.written_below = 3;
+    of_bucket.uploads = {{{.first = 5, .bucket = "a/{offset}"}, "ab", "x y", {"\"1\"", "2"}}};
     return {seed(0, sink::to_lines(index)),
+            seed(0, sink::to_lines(of_bucket)),
             seed(1, "out/{topic}/dt={ts:%Y-%m-%d %H:%M:%S %j}/{partition}-{offset:5}.gz", "../k"),
             seed(1, "~/%Y-%m-%d/${topic}/{{ partition }}-%{+yyyy.MM.dd}-{ts:'d'dd}",
                  "CET-1CEST,M3.5.0,M10.5.0/3"),

@@ -3,10 +3,10 @@
 // value that is read can be written as JSON of its schema, and a row is an event or a bad record.
 #include <array>
 
+#include "base/time/postgres_time.hpp"
 #include "connect/converters/json_writer.hpp"
 #include "connectors/postgres/source/events/event_writer.hpp"
 #include "connectors/postgres/types/codec.hpp"
-#include "connectors/postgres/types/text_time.hpp"
 #include "tests/fuzz/target.hpp"
 
 namespace weir::fuzz {
@@ -64,11 +64,11 @@ void try_value(oid id, std::int32_t modifier, const value_options& options, std:
     const auto why = decode(*made, text, memory, out, strict);
     require(why != other_dimensions || (strict.dimensions > 0 && strict.dimensions <= 6));
     (void)decode_placeholder(*made, text, memory, out);
-    if (const auto us = parse_timestamp(text); us && *us > 0 && *us < 4'000'000'000'000'000) {
-        std::array<char, iso_size_max> room;
-        char* const end = write_iso_timestamp(*us, 6, room.data());
+    if (const auto us = base::parse_timestamp(text); us && *us > 0 && *us < 4'000'000'000'000'000) {
+        std::array<char, base::iso_size_max> room;
+        char* const end = base::write_iso_timestamp(*us, 6, room.data());
         room[10] = ' ';
-        require(parse_timestamp({room.data(), end}) == us);
+        require(base::parse_timestamp({room.data(), end}) == us);
     }
 }
 

@@ -14,6 +14,7 @@ import shutil
 
 import psycopg2
 
+from lake_pipeline import decoded
 from node import read_text
 from postgres_capture import component
 
@@ -394,11 +395,18 @@ class Export(Component):
             steps.append(step_options("hide", self.variant, topics, exclude=self.fields))
         else:
             steps.append(step_options("hide", "MaskField$Value", topics, fields=self.fields))
-        path = f"{site.nodes.files}/{self.output}/" + "{topic}-{partition}-{offset}.jsonl"
-        return merge({"from": [capture.topic("public.customers")], "path": path,
-                      "roll.idle": "100ms"}, *steps)
+        names = self.output + "/{topic}-{partition}-{offset}"
+        place = {"path": f"{site.nodes.files}/{names}.jsonl"}
+        if site.store:
+            place = {"path": f"s3://{site.store.bucket}/{names}.parquet", **site.store.options}
+        return merge({"from": [capture.topic("public.customers")], **place, "roll.idle": "100ms"},
+                     *steps)
 
     def lines(self, site):
+        if site.store:
+            return [json.dumps(row, default=str) for key in site.store.keys()
+                    if key.startswith(self.output + "/")
+                    for row in decoded(key, site.store.read(key)) if row.get("_op") != "d"]
         return [line for path in glob.glob(f"{site.nodes.files}/{self.output}/*.jsonl")
                 for line in read_text(path).splitlines()]
 

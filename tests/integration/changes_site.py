@@ -6,6 +6,7 @@ import json
 import os
 import subprocess
 
+import object_store
 from changes_nodes import Nodes
 from node import wait_for
 from pipeline_process import weir
@@ -44,7 +45,7 @@ class Site(contextlib.ExitStack):
         super().__init__()
         self.server, self.name, self.traits = server, name, traits
         self.components = {each.role: each for each in components}
-        self.source = self.nodes = self.referee = None
+        self.source = self.nodes = self.referee = self.store = None
         self.databases = set()
         self.last_id = 100  # rows, events and names share one sequence
         self.clock = datetime.datetime(2024, 3, 30, tzinfo=datetime.UTC)  # of the newest event
@@ -59,6 +60,9 @@ class Site(contextlib.ExitStack):
         self.sql(SCHEMA)
         self.note_members()
         self.callback(self.drop_databases)
+        if "lake" in self.traits:
+            self.store = object_store.Store(self.enter_context(object_store.server()))
+            self.callback(self.store.close)
         self.nodes = self.enter_context(Nodes(node_count))
         self.deploy()
         self.create_stream()

@@ -26,6 +26,7 @@ TRAITS = {
     "one_publication": "sources have the same publication.name",
     "rest": "all components begin as connectors created by REST",
     "reset": "of the remedies in a message, the operator prefers `weir reset`",
+    "lake": "the export is Parquet in S3",
 }
 Step = collections.namedtuple("Step", "function group arguments")
 STEPS = {}

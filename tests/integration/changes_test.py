@@ -9,6 +9,9 @@ import random
 import sys
 import time
 
+import lake_python  # noqa: F401 (it must precede the libraries)
+
+# isort: split
 import changes_detours  # noqa: F401 (registers its steps)
 import changes_migrations  # noqa: F401 (registers its steps)
 import changes_mishaps  # noqa: F401 (registers its steps)
@@ -42,7 +45,8 @@ def steps_named(selection):
 def script_of(seed, names):
     """Faults need several steps on one component, so a seed favours a few steps and roles."""
     choose = random.Random(seed)
-    script = [f"with:{each}" for each in TRAITS if choose.random() < 0.2]
+    script = [f"with:{each}" for each in TRAITS
+              if (seed % 3 != 1 if each == "lake" else choose.random() < 0.2)]
     if {"with:exact", "with:unwrap"} <= set(script):  # both choose the format of the capture
         script.remove("with:unwrap")
     favoured_names = choose.sample(names, min(len(names), 6))

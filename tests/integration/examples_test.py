@@ -31,7 +31,7 @@ def is_the_same_but_for_the_cluster():
 def checks():
     for path in ("examples/logs/pipeline.toml", "examples/kafka/pipeline.toml",
                  "examples/postgres", "examples/sync", "examples/views", "examples/clicks",
-                 "examples/avro"):
+                 "examples/avro", "examples/lake"):
         done = subprocess.run([WEIR, "check", path], capture_output=True, text=True, timeout=60,
                               check=False)
         assert done.returncode == 0 and "warning" not in done.stdout, done.stdout + done.stderr
@@ -104,6 +104,10 @@ def has_click_results(place):
     return set(found) == {"per_minute", "active", "visits", "unique", "titled", "converted"}
 
 
+def has_parquet_files(place):
+    return re.search(r"\d shop.public.orders/dt=.*\.parquet$", read_text(f"{place}/shop.out"), re.M)
+
+
 def has_decoded_orders(place):
     return '"state":"open"' in read_text(f"{place}/shop.out")
 
@@ -117,6 +121,7 @@ def runs_on_a_shop(place, script, has_result):
                    "WEIR_REGISTRY": f"127.0.0.1:{free_port()}",
                    "WEIR_LISTEN": f"127.0.0.1:{free_port()}"}
     environment.pop("WEIR_DSN", None)
+    environment.pop("WEIR_LAKE", None)
     with open(out, "wb") as said:
         shell = subprocess.Popen([script], stdout=said, env=environment,
                                  stderr=subprocess.STDOUT, start_new_session=True)
@@ -148,6 +153,7 @@ def main():
         runs_on_a_shop(place, "examples/sync/run.sh", has_copied)
         runs_on_a_shop(place, "examples/views/run.sh", has_views)
         runs_on_a_shop(place, "examples/clicks/run.sh", has_click_results)
+        runs_on_a_shop(place, "examples/lake/run.sh", has_parquet_files)
         if FULL:
             runs_on_a_shop(place, "examples/avro/run.sh", has_decoded_orders)
     finally:

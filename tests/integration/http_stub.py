@@ -68,7 +68,7 @@ class Stub:
             def do_POST(self):
                 stub.serve(self)
 
-            do_GET = do_PUT = do_POST
+            do_GET = do_PUT = do_HEAD = do_DELETE = do_POST
 
         class Server(ThreadingHTTPServer):
             daemon_threads = True

@@ -63,6 +63,8 @@ def main(place):
     tree, modules = place / "tree", place / "modules"
     shutil.copytree(SOURCE, tree, ignore=shutil.ignore_patterns(".git", "build", "*.tar.xz"))
     modules.mkdir()
+    (tree / "build").mkdir()
+    (tree / "build/arrow").symlink_to(SOURCE / "build/arrow")
     add_connector(tree)
     check_setup(tree, modules)
     os.environ["PKG_CONFIG_PATH"] = str(modules)

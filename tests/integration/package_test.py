@@ -27,7 +27,7 @@ FILES = """include/connect/abi/plugin.h include/connect/sdk/plugin.hpp lib/libwe
 
 def build_package():
     assert container_steps.run_build_stage() == steps("Build the package")
-    return max(SOURCE.glob("build/release/packages/*.deb"), key=os.path.getmtime)
+    return max(SOURCE.glob("build/release/packages/weir_*.deb"), key=os.path.getmtime)
 
 
 def install_package(root, package):
@@ -43,6 +43,14 @@ def install_package(root, package):
     assert root.run("stat", "-c", "%U %a", "/etc/weir/environment", "/var/lib/weir") == \
         "root 600\nweir 750\n"
     root.shell(steps("File access"))
+    add_parquet(root, package.with_name(package.name.replace("weir_", "weir-lake_")))
+
+
+def add_parquet(root, package):
+    shutil.copy(package, root.directory)
+    shutil.copy(SOURCE / "examples/lake/pipeline.toml", root.directory)
+    assert "install the package weir-lake" in root.shell("! weir check pipeline.toml 2>&1")
+    root.shell(steps("Add Parquet") + "\nweir check pipeline.toml\ndpkg --purge weir-lake")
     assert root.run("id", "-Gn", "weir") == "weir adm\n"
 
 

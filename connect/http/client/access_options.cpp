@@ -50,24 +50,30 @@ auth_options read_auth(const sdk::settings& given, const report_function& report
     return out;
 }
 
-client_options read_client(const sdk::settings& given, const report_function& report) {
+client_options read_tls(const sdk::settings& given, const std::string& prefix,
+                        const report_function& report) {
     client_options out;
-    out.tls_ca = given.text("tls.ca");
-    out.tls_verify = given.boolean("tls.verify");
-    out.tls_cert = given.text("tls.cert");
-    out.tls_key = given.text("tls.key");
-    out.connect_ms = given.integer("timeout.connect");
+    out.tls_ca = given.text(prefix + "tls.ca");
+    out.tls_verify = given.boolean(prefix + "tls.verify");
+    out.tls_cert = given.text(prefix + "tls.cert");
+    out.tls_key = given.text(prefix + "tls.key");
     // A link may have changed since the host checked these.
     const auto limits = sdk::confinement::of(given);
-    for (const std::string_view option : {"tls.ca", "tls.cert", "tls.key"}) {
-        const auto path = given.text(option);
+    for (const std::string name : {"tls.ca", "tls.cert", "tls.key"}) {
+        const auto path = given.text(prefix + name);
         if (path.empty()) continue;
         const auto why =
-            option == "tls.ca" ? limits.authority_refusal(path) : limits.path_refusal(path);
-        if (!why.empty()) report(option, why);
+            name == "tls.ca" ? limits.authority_refusal(path) : limits.path_refusal(path);
+        if (!why.empty()) report(prefix + name, why);
     }
     if (out.tls_cert.empty() != out.tls_key.empty())
-        report("tls.key", "tls.cert and tls.key must be set together");
+        report(prefix + "tls.key", "tls.cert and tls.key must be set together");
+    return out;
+}
+
+client_options read_client(const sdk::settings& given, const report_function& report) {
+    auto out = read_tls(given, "", report);
+    out.connect_ms = given.integer("timeout.connect");
     return out;
 }
 

@@ -61,6 +61,9 @@ using report_function = std::function<void(std::string_view, std::string)>;
 
 auth_options read_auth(const sdk::settings& given, const report_function& report);
 client_options read_client(const sdk::settings& given, const report_function& report);
+// Only the options tls.*, whose names follow `prefix`.
+client_options read_tls(const sdk::settings& given, const std::string& prefix,
+                        const report_function& report);
 
 // Logs each proxy that requests to these URLs use, once.
 void log_proxies(const sdk::host& host, const client_options& options,

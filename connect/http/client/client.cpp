@@ -328,6 +328,8 @@ void read_response(transfer& self, CURLcode code) {
     got.status = status;
     got.retry_after = self.header("Retry-After");
     got.content_type = self.header("Content-Type");
+    for (const auto& name : self.what.wanted_headers)
+        got.headers.push_back(self.header(name.c_str()));
     // Without a tunnel, the response may be the proxy's own.
     if (status >= 400 && !self.what.to.tls) got.note = through_proxy(*self.via);
 }

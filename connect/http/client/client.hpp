@@ -47,7 +47,8 @@ struct request {
     std::string method;
     url to;
     std::vector<std::pair<std::string, std::string>> headers;
-    std::shared_ptr<const std::string> body;  // null: none
+    std::shared_ptr<const std::string> body;       // null: none
+    std::vector<std::string> wanted_headers = {};  // of the response
 };
 
 enum class phase : std::uint8_t { resolve, connect, handshake, receive };
@@ -64,6 +65,8 @@ struct answer {
     std::string note;     // why a redirect was not followed, or which proxy an error came through
     std::string retry_after;
     std::string content_type;
+    std::vector<std::string>
+        headers;  // the value of each of `wanted_headers`; empty if it is absent
     std::int64_t took_ms = 0;
 };
 

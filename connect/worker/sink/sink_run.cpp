@@ -55,6 +55,7 @@ class sink_run {
         count_max_ = wish.records_max;
         linger_ = milliseconds(wish.wait_ms);
         count_enough_ = wish.records_enough;
+        keeps_records_ = wish.keeps_records != 0;
         if (auto opened = reader_.open(); !opened) return end(opened.error());
         control_.on_began();
         commit_at_ms_ = base::steady_ms();
@@ -233,6 +234,8 @@ class sink_run {
             last_trouble_ = put.reason;
             pause_ms_ = retries.failed(base::steady_ms());
             if (!retries.is_over(base::steady_ms())) return {};
+            if (keeps_records_)
+                return std::unexpected(cannot_heal("retry.for has passed: " + put.reason));
             for (auto& each : batch.results)
                 each = {WEIR_RETRY, 0, data::text_of(last_trouble_)};
         }
@@ -366,6 +369,7 @@ class sink_run {
     std::int64_t put_at_ms_ = 0;
     std::int64_t pause_ms_ = 0;
     std::string last_trouble_;
+    bool keeps_records_ = false;
     bool is_batch_cut_ = false;  // at a record that ends the run
 };
 

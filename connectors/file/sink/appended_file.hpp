@@ -4,9 +4,9 @@
 #include <memory>
 #include <string>
 
+#include "connect/files/rows.hpp"
 #include "connect/sdk/host.hpp"
 #include "connectors/file/sink/disk.hpp"
-#include "connectors/file/sink/rows.hpp"
 
 namespace weir::connectors::file::sink {
 

@@ -9,30 +9,12 @@
 #include <string_view>
 #include <utility>
 
+#include "connect/files/failure.hpp"
 #include "connect/sdk/confinement.hpp"
-#include "connect/sdk/outcome.hpp"
 
 namespace weir::connectors::file::sink {
 
-// Why a call failed. `heals`: the same call may succeed later, as with a full or read-only disk.
-struct failure {
-    std::string reason;
-    bool heals = false;
-    bool is_locked = false;      // by another task
-    bool needs_restart = false;  // a new task can continue from the committed offsets
-};
-template <class T = void>
-using result = std::expected<T, failure>;
-
-// As the host takes it.
-inline sdk::outcome outcome_of(const failure& from) {
-    if (from.needs_restart) return sdk::restart(from.reason);
-    return from.heals ? sdk::retry(from.reason) : sdk::fatal(from.reason);
-}
-
-inline std::unexpected<failure> restart_for(std::string reason) {
-    return std::unexpected(failure{.reason = std::move(reason), .needs_restart = true});
-}
+using namespace connect::files;
 
 // A file open for writing at its end. Its destructor closes it, and does nothing else.
 class writable {
@@ -45,6 +27,9 @@ class writable {
     virtual std::uint64_t size_bytes() const = 0;
     // Cuts what is beyond.
     [[nodiscard]] virtual result<> cut(std::uint64_t size_bytes) = 0;
+    // What it buffers, as an upload does, and can move out of memory.
+    virtual std::size_t memory_bytes() const { return 0; }
+    [[nodiscard]] virtual result<> release_memory() { return {}; }
 };
 
 // How to open: an empty file, or one that goes on. With `exclusive` nobody else opens it that way

@@ -5,10 +5,14 @@
 #include <utility>
 
 #include "base/json/escape.hpp"
-#include "base/time/clock.hpp"
+#include "base/text/utf8.hpp"
+#include "connect/data/row_form.hpp"
 #include "connect/limits/process_limits.hpp"
 #include "connectors/file/sink/appended_file.hpp"
-#include "connectors/file/sink/written_path.hpp"
+#include "connectors/file/sink/bucket_writer.hpp"
+#include "connectors/file/sink/parquet_file.hpp"
+#include "connectors/file/sink/partition_files.hpp"
+#include "connectors/file/sink/text_file.hpp"
 
 namespace weir::connectors::file::sink {
 namespace {
@@ -27,6 +31,17 @@ std::int64_t time_of(const weir_record& record) {
     return std::max<std::int64_t>(record.timestamp_ms, 0);
 }
 
+// S3 refuses a key that is too long, or is not UTF-8.
+std::expected<std::string, std::string> object_name(std::string name, const sink_options& options) {
+    constexpr std::size_t number_bytes_max = 12;
+    if (!base::is_utf8(name))
+        std::ranges::replace_if(name, [](char each) { return (each & 0x80) != 0; }, '_');
+    const auto size = key_prefix(options).size() + connect::files::name_of(name, INT64_MAX).size();
+    if (size + number_bytes_max <= s3::key_bytes_max) return name;
+    return std::unexpected(
+        "the record produces a name that exceeds the 1,024 bytes of a key in S3");
+}
+
 }  // namespace
 
 // One bucket of a partition, or one appended file.
@@ -35,8 +50,10 @@ struct file_sink::slot {
     std::string name;            // of the bucket, or the path
     // Files from before a crash that have records which come again.
     std::vector<finished_file> before;
-    std::unique_ptr<output_file> file;
-    finished_file range;  // of `file`
+    std::unique_ptr<sink_file> file;
+    text_file* text = nullptr;     // `file`, unless that is Parquet
+    std::size_t memory_bytes = 0;  // of `file`, when it was last counted
+    finished_file range;           // of `file`
     std::int64_t begun_ms = 0;
     std::int64_t touched_ms = 0;
     std::uint64_t used = 0;
@@ -49,45 +66,10 @@ struct file_sink::partition {
     std::int64_t taken = -1;                 // the next offset after what was taken
     std::uint32_t topic_id = 0;              // 0: unknown
     bool has_begun = false;                  // a record was there
-    std::unique_ptr<partition_files> files;  // with {offset}
+    std::unique_ptr<partition_store> files;  // with {offset}
     std::unordered_map<std::string, std::unique_ptr<slot>> slots;
     std::vector<std::string> next_columns;  // of the CSV file that begins with the next record
 };
-
-sdk::outcome file_sink::create(const sdk::host& host, const sdk::settings& settings,
-                               weir_sink_wish& wish, std::unique_ptr<sdk::sink>& task) {
-    std::vector<finding> wrong;
-    auto options = read_options(settings, wrong);
-    if (!wrong.empty()) return sdk::fatal(wrong[0].first + ": " + wrong[0].second);
-    wish.key_form = WEIR_FORM_BYTES;
-    wish.value_form = options.rows.format == row_format::json  ? WEIR_FORM_JSON
-                      : options.rows.format == row_format::raw ? WEIR_FORM_BYTES
-                                                               : WEIR_FORM_TYPED;
-    if (options.rows.is_java_text) wish.value_form = WEIR_FORM_TEXT;
-    auto machine = make_posix_disk(options.sync, sdk::confinement::of(settings));
-    task =
-        std::make_unique<file_sink>(host, std::move(options), std::move(machine), base::steady_ms);
-    return sdk::ok();
-}
-
-void file_sink::check(const sdk::settings& settings, bool reach, sdk::problems& into) {
-    std::vector<finding> wrong;
-    const auto options = read_options(settings, wrong);
-    for (const auto& [option, reason] : wrong)
-        into.add(option, reason);
-    if (const auto doubt = doubt_of(settings.text("path")); !doubt.empty())
-        into.warn("path", doubt);
-    const auto& rows = options.rows;
-    if (wrong.empty() && rows.format == row_format::csv && !rows.header && rows.columns.empty())
-        into.warn("csv.header",
-                  "each file takes its columns from its first record, so their order can differ "
-                  "between files; set columns");
-    if (!reach || !wrong.empty()) return;
-    const auto writable = may_write_below(options.path.directory());
-    if (!writable) into.add("path", writable.error().reason);
-    if (writable && is_directory(settings.text("path")))
-        into.add("path", "is a directory; add a file name");
-}
 
 file_sink::file_sink(const sdk::host& host, sink_options options, std::unique_ptr<disk> on,
                      steady_clock_ms clock)
@@ -95,64 +77,105 @@ file_sink::file_sink(const sdk::host& host, sink_options options, std::unique_pt
       options_(std::move(options)),
       disk_(std::move(on)),
       clock_(std::move(clock)),
-      now_ms_(clock_()) {}
+      spill_(options_.data_dir),
+      now_ms_(clock_()) {
+    if (options_.store) bucket_ = std::make_unique<bucket_writer>(host_, options_, spill_);
+    if (options_.table)
+        parquet_ = std::make_unique<parquet_format>(*options_.parquet_library, options_);
+}
 
 // Files that are not finished stay hidden; who opens the partition next removes them.
-file_sink::~file_sink() = default;
+file_sink::~file_sink() {
+    request_stop();
+}
+
+void file_sink::request_stop() {
+    if (bucket_) bucket_->store().request_stop();
+}
 
 file_sink::partition* file_sink::find(std::string_view topic, std::int32_t number) {
-    for (const auto& each : partitions_) {
-        if (each->number == number && each->topic == topic) return each.get();
-    }
-    return nullptr;
+    const auto found = partitions_.find({number, topic});
+    return found == partitions_.end() ? nullptr : found->second.get();
 }
 
-result<file_sink::partition*> file_sink::take_partition(std::string_view topic, std::int32_t number,
-                                                        partition_files::origin from) {
+std::unique_ptr<file_sink::partition> file_sink::make_partition(const weir_partition& given) {
     auto made = std::make_unique<partition>();
-    made->topic = topic;
-    made->number = number;
-    made->topic_id = from.topic_id;
-    if (options_.path.has_offset()) {
-        made->files = std::make_unique<partition_files>(*disk_, options_, made->topic, number);
-        watch_.set_time(clock_());
-        const auto opened = made->files->open(from, watch_);
-        if (!opened) return std::unexpected(opened.error());
-        if (!opened->empty())
-            host_.warn(made->topic + "-" + std::to_string(number) + ": " + *opened);
+    made->topic = sdk::view(given.topic);
+    made->number = given.partition;
+    made->topic_id = given.topic_id;
+    if (bucket_) {
+        made->files =
+            std::make_unique<partition_objects>(*bucket_, options_, made->topic, made->number);
+    } else if (options_.path.has_offset()) {
+        made->files =
+            std::make_unique<partition_files>(*disk_, options_, made->topic, made->number);
     }
-    partitions_.push_back(std::move(made));
-    return partitions_.back().get();
+    return made;
 }
 
-void file_sink::drop_partition(std::size_t index, std::int64_t committed) {
-    auto& gone = *partitions_[index];
-    at_partition_ = nullptr;
-    at_slot_ = nullptr;
+// For a bucket, several threads call it at once.
+result<> file_sink::open_store(partition& of, std::int64_t start) {
+    const auto opened = of.files->open({.start = start, .topic_id = of.topic_id}, watch_);
+    if (!opened) return std::unexpected(opened.error());
+    if (!opened->empty()) host_.warn(of.topic + "-" + std::to_string(of.number) + ": " + *opened);
+    return {};
+}
+
+file_sink::partition* file_sink::add_partition(std::unique_ptr<partition> made) {
+    auto& place = partitions_[{made->number, made->topic}];
+    place = std::move(made);
+    return place.get();
+}
+
+result<file_sink::partition*> file_sink::take_partition(const weir_partition& given) {
+    auto made = make_partition(given);
+    watch_.set_time(clock_());
+    const auto opened = made->files ? open_store(*made, given.offset) : result<>{};
+    if (!opened) return std::unexpected(opened.error());
+    return add_partition(std::move(made));
+}
+
+result<> file_sink::open_objects(std::span<const weir_partition> partitions) {
+    if (auto probed = bucket_->probe(); !probed) return probed;
+    std::vector<std::unique_ptr<partition>> made;
+    for (const auto& each : partitions)
+        made.push_back(make_partition(each));
+    const auto open_one = [&](std::size_t at) {
+        return open_store(*made[at], partitions[at].offset);
+    };
+    if (auto opened = bucket_writer::for_each(made.size(), open_one); !opened) return opened;
+    for (auto& each : made)
+        add_partition(std::move(each));
+    return {};
+}
+
+// Its open files are not committed: whoever reads on from there writes them again.
+std::unique_ptr<file_sink::partition> file_sink::drop_partition(partition& gone) {
+    at_ = {};
+    for (const auto& [name, each] : gone.slots)
+        memory_bytes_ -= each->memory_bytes;
     std::erase_if(open_, [&gone](const slot* each) { return each->owner == &gone; });
     std::erase_if(refused_, [&gone](const refused& each) { return each.of == &gone; });
-    // Not committed: whoever reads on from there writes it again.
     gone.slots.clear();
-    if (gone.files) {
-        gone.files->release(committed);
-        gone.files->discard();
-    }
-    partitions_.erase(partitions_.begin() + static_cast<std::ptrdiff_t>(index));
+    return std::move(partitions_.extract({gone.number, gone.topic}).mapped());
 }
 
 sdk::outcome file_sink::open(std::span<const weir_partition> partitions) {
     if (auto closed = close(partitions); !closed.is_ok()) return closed;
+    if (bucket_) {
+        const auto opened = open_objects(partitions);
+        return opened ? sdk::ok() : outcome_of(opened.error());
+    }
     // Of all of them before the first one is changed.
     for (const auto& each : partitions) {
         if (!options_.path.has_offset()) break;
-        partition_files files(*disk_, options_, std::string(sdk::view(each.topic)), each.partition);
-        if (const auto known = files.check_format(); !known) return outcome_of(known.error());
+        if (const auto known = make_partition(each)->files->check_format(); !known)
+            return outcome_of(known.error());
     }
     // All locks are watched at the same time.
     auto outcome = sdk::ok();
     for (const auto& each : partitions) {
-        const auto made = take_partition(sdk::view(each.topic), each.partition,
-                                         {.start = each.offset, .topic_id = each.topic_id});
+        const auto made = take_partition(each);
         if (!made) outcome = outcome_of(made.error());
         if (!made && !made.error().is_locked) break;
     }
@@ -162,7 +185,7 @@ sdk::outcome file_sink::open(std::span<const weir_partition> partitions) {
 void file_sink::renew_locks() {
     if (now_ms_ - renewed_ms_ < partition_lock::renew_every_ms) return;
     renewed_ms_ = now_ms_;
-    for (const auto& each : partitions_) {
+    for (const auto& [name, each] : partitions_) {
         if (each->files) each->files->renew_lock();
     }
 }
@@ -171,23 +194,28 @@ sdk::outcome file_sink::close(std::span<const weir_partition> partitions) {
     // Another task may append to them next.
     const bool appends = !options_.path.has_offset() && !partitions.empty();
     const auto finished = appends ? finish_due(true) : result<>{};
+    std::vector<std::pair<std::unique_ptr<partition>, std::int64_t>> dropped;
     for (const auto& each : partitions) {
-        for (std::size_t index = partitions_.size(); index-- > 0;) {
-            const auto& at = *partitions_[index];
-            const bool same = at.number == each.partition && at.topic == sdk::view(each.topic);
-            if (same) drop_partition(index, each.offset);
-        }
+        if (auto* found = find(sdk::view(each.topic), each.partition))
+            dropped.emplace_back(drop_partition(*found), each.offset);
     }
+    const auto release = [&](std::size_t at) {
+        const auto& [gone, committed] = dropped[at];
+        return gone->files ? gone->files->release(committed) : result<>{};
+    };
+    // The next task clears away what remains.
+    (void)bucket_writer::for_each(dropped.size(), release,
+                                  bucket_ ? bucket_writer::requests_max : 1);
     // Rows that did not fit on the disk are still buffered, and a later call writes them.
     return finished || finished.error().heals ? sdk::ok() : outcome_of(finished.error());
 }
 
 bool file_sink::is_routed(const weir_record& record) const {
-    if (at_slot_ == nullptr || at_partition_->number != record.partition) return false;
-    if (at_partition_->topic != input_topic_ || at_topic_ != sdk::view(record.topic)) return false;
+    if (at_.to == nullptr || at_.input->number != record.partition) return false;
+    if (at_.input->topic != input_topic_ || at_.topic != sdk::view(record.topic)) return false;
     const auto time = time_of(record);
-    if (time < at_span_.from_ms || time >= at_span_.until_ms) return false;
-    return !options_.path.has_key() || at_key_ == key_of(record);
+    if (time < at_.span.from_ms || time >= at_.span.until_ms) return false;
+    return !options_.path.has_key() || at_.key == key_of(record);
 }
 
 file_sink::slot& file_sink::slot_of(partition& of, std::string name) {
@@ -215,31 +243,32 @@ result<> file_sink::use_unique_names(partition& input) {
 
 // `reason` is filled when the record can have no file.
 result<> file_sink::route(const weir_record& record, std::string& reason) {
-    at_slot_ = nullptr;
+    at_.to = nullptr;
     const auto topic = sdk::view(record.topic);
-    at_partition_ = find(input_topic_, record.partition);
-    if (at_partition_ == nullptr) {
-        const auto made = take_partition(input_topic_, record.partition, {});
+    at_.input = find(input_topic_, record.partition);
+    if (at_.input == nullptr) {
+        const auto made = take_partition({sdk::text(input_topic_), record.partition, 0, -1});
         if (!made) return std::unexpected(made.error());
-        at_partition_ = *made;
+        at_.input = *made;
     }
     if (topic != input_topic_) {
-        if (const auto done = use_unique_names(*at_partition_); !done) return done;
+        if (const auto done = use_unique_names(*at_.input); !done) return done;
     }
     const auto key = key_of(record);
     auto name = options_.path.bucket({.topic = topic,
                                       .partition = record.partition,
                                       .timestamp_ms = time_of(record),
                                       .key = key});
+    if (name && bucket_) name = object_name(std::move(*name), options_);
     if (!name) {
         reason = std::move(name.error());
         return {};
     }
-    at_slot_ = &slot_of(*at_partition_, std::move(*name));
-    at_slot_->used = ++uses_;
-    at_topic_ = topic;
-    at_span_ = options_.path.span(time_of(record));
-    if (options_.path.has_key()) at_key_ = key;
+    at_.to = &slot_of(*at_.input, std::move(*name));
+    at_.to->used = ++uses_;
+    at_.topic = topic;
+    at_.span = options_.path.span(time_of(record));
+    if (options_.path.has_key()) at_.key = key;
     return {};
 }
 
@@ -268,15 +297,13 @@ result<> file_sink::begin_reading(partition& of, std::int64_t offset) {
 
 // Offsets that go back while a partition is read are those of another topic of this name.
 result<> file_sink::read_anew(const weir_record& record) {
-    const auto& of = *at_partition_;
+    const auto& of = *at_.input;
     host_.warn(of.topic + "-" + std::to_string(of.number) + ": offsets went back from " +
                std::to_string(of.taken) + " to " + std::to_string(record.offset) +
                ": the topic was recreated; its existing files are kept");
-    const auto found =
-        std::ranges::find(partitions_, at_partition_, &std::unique_ptr<partition>::get);
     const auto id = of.topic_id;
-    drop_partition(static_cast<std::size_t>(found - partitions_.begin()), -1);
-    const auto made = take_partition(input_topic_, record.partition, {.topic_id = id});
+    if (const auto gone = drop_partition(*at_.input); gone->files) (void)gone->files->release(-1);
+    const auto made = take_partition({sdk::text(input_topic_), record.partition, id, -1});
     if (!made) return std::unexpected(made.error());
     (*made)->has_begun = true;
     return (*made)->files ? (*made)->files->forget() : result<>{};
@@ -285,19 +312,18 @@ result<> file_sink::read_anew(const weir_record& record) {
 // Whether the record is in a file that was finished before this task began. One that does not
 // look as it did then is of another topic of the same name.
 result<bool> file_sink::is_finished_already(const weir_record& record) {
-    auto& before = at_slot_->before;
+    auto& before = at_.to->before;
     while (!before.empty() && record.offset > before.front().last)
         before.erase(before.begin());
     if (before.empty() || record.offset < before.front().first) return false;
     const bool same =
         record.offset != before.front().first || time_of(record) == before.front().first_ms;
     if (same) return true;
-    host_.warn(at_partition_->topic + "-" + std::to_string(at_partition_->number) +
+    host_.warn(at_.input->topic + "-" + std::to_string(at_.input->number) +
                ": the topic was recreated; its existing files are kept");
-    for (const auto& [name, each] : at_partition_->slots)
+    for (const auto& [name, each] : at_.input->slots)
         each->before.clear();
-    if (const auto done = at_partition_->files->forget(); !done)
-        return std::unexpected(done.error());
+    if (const auto done = at_.input->files->forget(); !done) return std::unexpected(done.error());
     return false;
 }
 
@@ -306,7 +332,7 @@ bool file_sink::must_spare_descriptors() {
     using connect::limits::priority;
     constexpr std::size_t many_files = 16;
     const auto rank = open_.size() < many_files ? priority::first : priority::extra;
-    if (open_.size() < 2 || !connect::limits::lacks_descriptors(rank)) return false;
+    if (bucket_ || open_.size() < 2 || !connect::limits::lacks_descriptors(rank)) return false;
     if (!std::exchange(has_warned_of_descriptors_, true)) {
         host_.warn(
             "closing files before max_open is reached, because the node is short of file "
@@ -330,10 +356,18 @@ result<> file_sink::begin(slot& of, const weir_record& first) {
                                       : open_appended(*disk_, options_.path.directory() + of.name,
                                                       options_.rows, host_);
     if (!opened) return std::unexpected(opened.error());
-    const bool has_header = (*opened)->size_bytes() > 0;
-    of.file = std::make_unique<output_file>(std::move(*opened), options_.packing, options_.rows);
-    if (has_header) of.file->rows().skip_header();
-    if (of.owner != nullptr) of.file->rows().set_columns(std::exchange(of.owner->next_columns, {}));
+    if (parquet_) {
+        of.file = std::make_unique<parquet_file>(std::move(*opened), *parquet_, spill_);
+    } else {
+        const bool has_header = (*opened)->size_bytes() > 0;
+        auto made =
+            std::make_unique<text_file>(std::move(*opened), options_.packing, options_.rows);
+        of.text = made.get();
+        of.file = std::move(made);
+        if (has_header) of.text->rows().skip_header();
+        if (of.owner != nullptr)
+            of.text->rows().set_columns(std::exchange(of.owner->next_columns, {}));
+    }
     of.range = {first.offset, first.offset, time_of(first), of.name};
     of.begun_ms = now_ms_;
     of.touched_ms = now_ms_;
@@ -343,8 +377,9 @@ result<> file_sink::begin(slot& of, const weir_record& first) {
 }
 
 void file_sink::remove_slot(slot& of) {
-    if (at_slot_ == &of) at_slot_ = nullptr;
+    if (at_.to == &of) at_.to = nullptr;
     std::erase(open_, &of);
+    memory_bytes_ -= of.memory_bytes;
     auto& among = of.owner != nullptr ? of.owner->slots : appended_;
     among.erase(std::string(of.name));
 }
@@ -358,18 +393,16 @@ result<> file_sink::finish(slot& of) {
         remove_slot(of);
         return {};
     }
-    const auto before = of.file->written_bytes();
-    const auto written = of.file->finish(options_.sync);
-    bytes_count_ += of.file->written_bytes() - before;
+    const auto written = counted(of, [this](auto& file) { return file.finish(options_.sync); });
     if (!written) return written;
     report_left_out(of);
-    left_out_count_ += of.file->rows().left_out();
     if (of.owner != nullptr) {
         auto& files = *of.owner->files;
         if (const auto done = files.finish(of.range); !done) return done;
         if (const auto notice = files.take_notice(); !notice.empty()) host_.warn(notice);
-        ++finished_count_;
+        ++figures_.finished_files;
     }
+    if (of.text != nullptr) figures_.omitted_fields += of.text->rows().left_out();
     remove_slot(of);
     return {};
 }
@@ -382,6 +415,35 @@ result<> file_sink::finish_due(bool all) {
         if (!(all || each.due || old || idle)) continue;
         if (const auto done = finish(each); !done) return done;
     }
+    return publish();
+}
+
+result<> file_sink::publish() {
+    return bucket_ ? bucket_->publish() : result<>{};
+}
+
+result<> file_sink::counted(slot& of, const std::function<result<>(sink_file&)>& call) {
+    const auto before = of.file->written_bytes();
+    auto done = call(*of.file);
+    figures_.written_bytes += of.file->written_bytes() - before;
+    count_memory(of);
+    return done;
+}
+
+void file_sink::count_memory(slot& of) {
+    memory_bytes_ -= std::exchange(of.memory_bytes, of.file->memory_bytes());
+    memory_bytes_ += of.memory_bytes;
+}
+
+// The counted bytes get a quarter of `memory`. Buffers may have twice their size, and encoding a
+// row group and sending parts need the rest.
+result<> file_sink::release_memory() {
+    auto largest = open_;
+    std::ranges::sort(largest, std::greater(), &slot::memory_bytes);
+    for (auto* each : largest) {
+        if (memory_bytes_ <= options_.memory_bytes / 6) break;
+        if (auto done = counted(*each, &sink_file::release_memory); !done) return done;
+    }
     return {};
 }
 
@@ -389,17 +451,17 @@ result<> file_sink::take(const weir_record& record, weir_result& answer) {
     if (!is_routed(record)) {
         std::string reason;
         if (const auto done = route(record, reason); !done) return done;
-        if (!reason.empty() && record.offset >= at_partition_->taken) {
-            refuse(*at_partition_, record, std::move(reason), answer);
-            at_partition_->taken = record.offset + 1;
+        if (!reason.empty() && record.offset >= at_.input->taken) {
+            refuse(*at_.input, record, std::move(reason), answer);
+            at_.input->taken = record.offset + 1;
             return {};
         }
     }
-    if (record.offset < at_partition_->taken && !is_again_) {
+    if (record.offset < at_.input->taken && !is_again_) {
         if (const auto done = read_anew(record); !done) return done;
         return take(record, answer);
     }
-    auto& of = *at_partition_;
+    auto& of = *at_.input;
     if (!of.has_begun) {
         if (const auto done = begin_reading(of, record.offset); !done) return done;
     }
@@ -411,50 +473,61 @@ result<> file_sink::take(const weir_record& record, weir_result& answer) {
         if (std::ranges::any_of(refused_, is_it)) answer.status = WEIR_BAD_RECORD;
         return {};
     }
-    auto& into = *at_slot_;
-    if (!into.before.empty()) {
-        const auto already = is_finished_already(record);
-        if (!already) return std::unexpected(already.error());
-        if (*already) {
-            ++skipped_count_;
-            of.taken = record.offset + 1;
-            return {};
-        }
+    const auto is_written =
+        of.files && record.offset < of.files->written_below() ? true : is_finished_already(record);
+    if (!is_written) return std::unexpected(is_written.error());
+    if (*is_written) ++figures_.skipped_records;
+    // Parquet has to see a delete to recognize its tombstone.
+    const bool has_no_row = (parquet_ && parquet_->table.skips(record)) || *is_written;
+    if (!has_no_row && !takes_no_row(record, answer)) return append(record, answer);
+    of.taken = record.offset + 1;
+    if (at_.to->file == nullptr && at_.to->before.empty()) remove_slot(*at_.to);
+    return {};
+}
+
+bool file_sink::takes_no_row(const weir_record& record, weir_result& answer) {
+    if (options_.tombstones == tombstone_rule::write) return false;
+    const auto& value = record.value;
+    if (parquet_ ? !connect::data::row_form(value).is_absent() : value.kind != WEIR_NULL)
+        return false;
+    if (options_.tombstones == tombstone_rule::fail)
+        refuse(*at_.input, record, "the value is null, and tombstone is \"fail\"", answer);
+    return true;
+}
+
+result<> file_sink::append(const weir_record& record, weir_result& answer) {
+    auto& of = *at_.input;
+    auto& into = *at_.to;
+    if (memory_bytes_ > options_.memory_bytes / 4) {
+        if (const auto done = release_memory(); !done) return done;
     }
     if (into.file == nullptr) {
         if (const auto done = begin(into, record); !done) return done;
     } else if (into.file->is_full(host_.batch_bytes_max())) {
-        const auto before = into.file->written_bytes();
-        if (const auto done = into.file->write(); !done) return done;
-        bytes_count_ += into.file->written_bytes() - before;
+        if (const auto done = counted(into, &sink_file::write); !done) return done;
     }
-    const auto reason = into.file->append(record.value);
-    if (!reason.empty()) return take_without_row(record, reason, answer);
-    of.taken = record.offset + 1;
-    into.range.last = record.offset;
-    into.touched_ms = now_ms_;
-    const bool large = into.owner != nullptr && into.file->size_bytes() >= options_.roll_size_bytes;
-    return large ? finish(into) : result<>{};
-}
-
-result<> file_sink::take_without_row(const weir_record& record, std::string_view reason,
-                                     weir_result& answer) {
-    auto& of = *at_partition_;
-    const auto& rows = at_slot_->file->rows();
-    if (rows.last_refusal() == row_writer::refusal::extra_field) {
-        auto columns = rows.wider_columns();
-        if (const auto done = finish(*at_slot_); !done) return done;
+    const auto verdict = into.file->append(record);
+    if (verdict == sink_file::verdict::other_file) {
+        auto columns = into.text ? into.text->rows().wider_columns() : std::vector<std::string>();
+        if (const auto done = finish(into); !done) return done;
         of.next_columns = std::move(columns);
         return take(record, answer);
     }
     of.taken = record.offset + 1;
-    if (rows.last_refusal() == row_writer::refusal::bad)
-        refuse(of, record, std::string(reason), answer);
-    return {};
+    if (verdict == sink_file::verdict::bad)
+        refuse(of, record, std::string(into.file->reason()), answer);
+    if (verdict != sink_file::verdict::added) return {};
+    into.range.last = record.offset;
+    into.touched_ms = now_ms_;
+    count_memory(into);
+    const bool is_complete = into.file->size_bytes() >= options_.roll_size_bytes ||
+                             into.file->row_count() >= options_.roll_records;
+    return into.owner != nullptr && is_complete ? finish(into) : result<>{};
 }
 
 void file_sink::report_left_out(slot& of) {
-    for (const auto& name : of.file->rows().take_left_out_names()) {
+    if (of.text == nullptr) return;
+    for (const auto& name : of.text->rows().take_left_out_names()) {
         if (left_out_names_.size() >= logged_names_max || !left_out_names_.insert(name).second)
             continue;
         std::string line = "the field ";
@@ -475,6 +548,7 @@ sdk::outcome file_sink::put(std::span<const weir_record> records, std::span<weir
         if (const auto done = take(records[index], results[index]); !done)
             return outcome_of(done.error());
     }
+    if (const auto done = publish(); !done) return outcome_of(done.error());
     again_ = false;
     if (now_ms_ - report_every_ms >= reported_ms_) report();
     if (refused_.empty()) return sdk::ok();
@@ -491,9 +565,7 @@ sdk::outcome file_sink::put(std::span<const weir_record> records, std::span<weir
 
 result<> file_sink::sync_appended() {
     for (auto* each : open_) {
-        const auto before = each->file->written_bytes();
-        const auto done = each->file->finish(options_.sync);
-        bytes_count_ += each->file->written_bytes() - before;
+        const auto done = counted(*each, [this](auto& file) { return file.finish(options_.sync); });
         // The next put() tries again, and so reports the problem even if no record comes.
         each->due = each->due || !done;
         if (!done) return done;
@@ -512,7 +584,7 @@ sdk::outcome file_sink::committable(std::span<weir_partition> partitions) {
         for (const auto& [name, at] : of->slots) {
             if (at->file != nullptr) each.offset = std::min(each.offset, at->range.first);
         }
-        of->files->may_commit(each.offset);
+        each.offset = of->files->may_commit(each.offset);
     }
     return sdk::ok();
 }
@@ -528,19 +600,14 @@ void file_sink::report() {
     reported_ms_ = now_ms_;
     for (auto* each : open_)
         report_left_out(*each);
-    host_.gauge("weir_file_sink_files_open", "Files that are being written.",
-                static_cast<double>(open_.size()));
-    host_.counter("weir_file_sink_files_finished_total",
-                  "Files that were finished and renamed to their final name.",
-                  static_cast<double>(finished_count_));
-    host_.counter("weir_file_sink_written_bytes_total", "Bytes written to files.",
-                  static_cast<double>(bytes_count_));
-    host_.counter("weir_file_sink_records_skipped_total",
-                  "Redelivered records that were skipped because a finished file contains them.",
-                  static_cast<double>(skipped_count_));
-    host_.counter("weir_file_sink_fields_left_out_total",
-                  "Fields omitted from CSV rows because they have no column.",
-                  static_cast<double>(left_out_count_));
+    figures_.open_files = open_.size();
+    if (bucket_) figures_.finished_files = bucket_->published_count();
+    if (parquet_) {
+        for (const auto& each : parquet_->table.take_warnings())
+            host_.warn(each);
+        figures_.unfit_values = parquet_->table.unfit_count();
+    }
+    figures_.report(host_);
 }
 
 }  // namespace weir::connectors::file::sink

@@ -10,6 +10,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <set>
 #include <span>
@@ -17,11 +18,16 @@
 #include <unordered_map>
 #include <vector>
 
+#include "connect/files/spill_file.hpp"
 #include "connect/sdk/plugin.hpp"
-#include "connectors/file/sink/output_file.hpp"
-#include "connectors/file/sink/partition_files.hpp"
+#include "connectors/file/sink/partition_store.hpp"
+#include "connectors/file/sink/sink_figures.hpp"
+#include "connectors/file/sink/sink_file.hpp"
 
 namespace weir::connectors::file::sink {
+
+class bucket_writer;
+struct parquet_format;
 
 // Milliseconds that only grow.
 using steady_clock_ms = std::function<std::int64_t()>;
@@ -44,6 +50,7 @@ class file_sink final : public sdk::sink {
     sdk::outcome put(std::span<const weir_record> records, std::span<weir_result> results) override;
     sdk::outcome committable(std::span<weir_partition> partitions) override;
     sdk::outcome flush() override;
+    void request_stop() override;
 
   private:
     struct partition;
@@ -54,10 +61,22 @@ class file_sink final : public sdk::sink {
         std::string reason;
     };
 
+    // Where the previous record went, and what else goes there.
+    struct last_route {
+        partition* input = nullptr;
+        slot* to = nullptr;
+        time_span span;
+        std::string key;
+        std::string topic;
+    };
+
     partition* find(std::string_view topic, std::int32_t number);
-    result<partition*> take_partition(std::string_view topic, std::int32_t number,
-                                      partition_files::origin from);
-    void drop_partition(std::size_t index, std::int64_t committed);
+    std::unique_ptr<partition> make_partition(const weir_partition& given);
+    result<> open_store(partition& of, std::int64_t start);
+    partition* add_partition(std::unique_ptr<partition> made);
+    result<partition*> take_partition(const weir_partition& given);
+    result<> open_objects(std::span<const weir_partition> partitions);
+    std::unique_ptr<partition> drop_partition(partition& gone);
     result<> begin_reading(partition& of, std::int64_t offset);
     result<> read_anew(const weir_record& record);
     result<> use_unique_names(partition& input);
@@ -67,13 +86,17 @@ class file_sink final : public sdk::sink {
     result<> take(const weir_record& record, weir_result& answer);
     result<bool> is_finished_already(const weir_record& record);
     result<> begin(slot& of, const weir_record& first);
-    result<> take_without_row(const weir_record& record, std::string_view reason,
-                              weir_result& answer);
+    bool takes_no_row(const weir_record& record, weir_result& answer);
+    result<> append(const weir_record& record, weir_result& answer);
+    result<> counted(slot& of, const std::function<result<>(sink_file&)>& call);
+    void count_memory(slot& of);
+    result<> release_memory();
     void report_left_out(slot& of);
     bool must_spare_descriptors();
     result<> make_room();
     result<> finish(slot& of);
     result<> finish_due(bool all);
+    result<> publish();
     result<> sync_appended();
     void remove_slot(slot& of);
     void refuse(const partition& of, const weir_record& record, std::string reason,
@@ -86,17 +109,18 @@ class file_sink final : public sdk::sink {
     sink_options options_;
     std::unique_ptr<disk> disk_;
     steady_clock_ms clock_;
-    std::vector<std::unique_ptr<partition>> partitions_;
+    spill_file spill_;
+    std::unique_ptr<bucket_writer> bucket_;    // with a path in S3
+    std::unique_ptr<parquet_format> parquet_;  // with that format
+    // By number and topic; the key views the partition's own name.
+    std::map<std::pair<std::int32_t, std::string_view>, std::unique_ptr<partition>> partitions_;
     // Of appended files; those of files with {offset} are with their partitions.
     std::unordered_map<std::string, std::unique_ptr<slot>> appended_;
     std::vector<slot*> open_;  // with a file
 
-    // Where the record before went, and what goes there, too.
-    partition* at_partition_ = nullptr;
-    slot* at_slot_ = nullptr;
-    time_span at_span_;
-    std::string at_key_;
-    std::string at_topic_;
+    std::size_t memory_bytes_ = 0;  // of these
+
+    last_route at_;
     std::string_view input_topic_;  // of the current record, before any router
 
     // Records that put() has refused, for when the same call is made again.
@@ -106,10 +130,7 @@ class file_sink final : public sdk::sink {
     bool is_again_ = false;                 // this call is the same one
     std::int64_t now_ms_ = 0;
     std::uint64_t uses_ = 0;
-    std::uint64_t finished_count_ = 0;
-    std::uint64_t bytes_count_ = 0;
-    std::uint64_t skipped_count_ = 0;
-    std::uint64_t left_out_count_ = 0;
+    sink_figures figures_;
     std::int64_t reported_ms_ = INT64_MIN;
     std::int64_t renewed_ms_ = now_ms_;
     lock_watch watch_;

@@ -4,12 +4,16 @@
 #include <array>
 #include <cstdio>
 
+#include "base/text/lists.hpp"
 #include "base/text/numbers.hpp"
+#include "connect/files/path_template.hpp"
+#include "connect/http/client/url.hpp"
 #include "connectors/file/sink/partition_lock.hpp"
-#include "connectors/file/sink/path_template.hpp"
 
 namespace weir::connectors::file::sink {
 namespace {
+
+using connect::files::is_safe;
 
 constexpr std::size_t check_digits = 16;
 
@@ -40,7 +44,7 @@ std::optional<std::int64_t> take_number(std::string_view& rest) {
 }
 
 bool is_bucket(std::string_view text) {
-    return is_safe(text) && is_safe(name_of(text, INT64_MAX));
+    return is_safe(text) && is_safe(connect::files::name_of(text, INT64_MAX));
 }
 
 bool take_begun(std::string_view rest, partition_index& into) {
@@ -64,6 +68,35 @@ bool take_finished(std::string_view rest, bool numbered, partition_index& into) 
     return true;
 }
 
+bool take_upload(std::string_view rest, partition_index& into) {
+    using connect::http::client::percent_decode;
+    const auto number = take_number(rest);
+    const auto first = take_number(rest);
+    listed_upload out{.token = std::string(take_word(rest))};
+    out.id = percent_decode(take_word(rest));
+    for (const auto each : base::split(take_word(rest), ',')) {
+        if (!each.empty()) out.etags.push_back(percent_decode(each));
+    }
+    const bool are_valid = number && first && *number >= 0 && *number <= INT32_MAX && *first >= 0;
+    if (!are_valid || !is_bucket(rest)) return false;
+    out.file = {
+        .first = *first, .bucket = std::string(rest), .number = static_cast<std::int32_t>(*number)};
+    into.uploads.push_back(std::move(out));
+    return true;
+}
+
+std::string upload_line(const listed_upload& upload) {
+    const auto& file = upload.file;
+    auto text = "upload " + std::to_string(file.number) + ' ' + std::to_string(file.first) + ' ';
+    connect::http::client::percent_encode(upload.id, text.append(upload.token) += ' ');
+    text += ' ';
+    for (const auto& each : upload.etags) {
+        connect::http::client::percent_encode(each, text);
+        text += ',';
+    }
+    return line_of(text + ' ' + file.bucket);
+}
+
 bool take_line(std::string_view line, partition_index& into) {
     if (line.size() <= check_digits || line[check_digits] != ' ') return false;
     auto rest = line.substr(check_digits + 1);
@@ -72,6 +105,7 @@ bool take_line(std::string_view line, partition_index& into) {
     if (word == "begun") return take_begun(rest, into);
     if (word == "finished") return take_finished(rest, false, into);
     if (word == "numbered") return take_finished(rest, true, into);
+    if (word == "upload") return take_upload(rest, into);
     if (word == "topic") {
         into.topic = rest;
         return !rest.empty();
@@ -90,10 +124,14 @@ bool take_line(std::string_view line, partition_index& into) {
         if (id) into.topic_id = static_cast<std::uint32_t>(*id);
         return id.has_value();
     }
-    if (word != "floor") return false;
-    const auto offset = take_number(rest);
-    if (offset) into.floor = std::max(into.floor, *offset);
-    return offset.has_value();
+    auto* highest = word == "floor"     ? &into.floor
+                    : word == "serial"  ? &into.serial
+                    : word == "written" ? &into.written_below
+                                        : nullptr;
+    const auto number = take_number(rest);
+    if (highest == nullptr || !number || *number == INT64_MAX) return false;
+    *highest = std::max(*highest, *number);
+    return true;
 }
 
 }  // namespace
@@ -121,7 +159,10 @@ std::string to_lines(const partition_index& index) {
     const bool numbered = std::ranges::any_of(
         index.finished, [](const finished_file& each) { return each.number != 0; });
     std::string out = line_of(numbered ? "version 2" : "version 1");
-    if (!index.writer.empty()) out = line_of("version 3") + line_of("writer " + index.writer);
+    if (!index.writer.empty()) out = line_of("version 3");
+    if (index.serial > 0)
+        out = line_of("version 4") + line_of("serial " + std::to_string(index.serial));
+    if (!index.writer.empty()) out += line_of("writer " + index.writer);
     out += topic_line(index.topic);
     if (index.topic_id != 0) out += line_of("id " + std::to_string(index.topic_id));
     if (index.floor >= 0) out += floor_line(index.floor);
@@ -129,6 +170,9 @@ std::string to_lines(const partition_index& index) {
         out += finished_line(each);
     for (const auto& each : index.begun)
         out += begun_line(each);
+    for (const auto& each : index.uploads)
+        out += upload_line(each);
+    if (index.written_below >= 0) out += line_of("written " + std::to_string(index.written_below));
     return out;
 }
 

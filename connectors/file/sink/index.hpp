@@ -31,9 +31,21 @@ struct begun_file {
     bool operator==(const begun_file&) const = default;
 };
 
+// A multipart upload that may be incomplete. With ETags, its file is among the finished ones.
+struct listed_upload {
+    finished_file file;  // its name
+    std::string token;   // in the object's metadata
+    std::string id;
+    std::vector<std::string> etags;
+
+    bool operator==(const listed_upload&) const = default;
+};
+
 // Of the format of an index. One without a line that says so is of the first; the second is
 // written where a file has a number, the third where there is a writer.
 constexpr std::int64_t index_version = 3;
+// That of an index in a bucket, which has a serial number.
+constexpr std::int64_t object_index_version = 4;
 
 struct partition_index {
     std::string topic;              // empty: nothing was read
@@ -44,6 +56,10 @@ struct partition_index {
     std::size_t damaged_lines = 0;
     std::int64_t version = 1;  // of a later one, the rest is not known
     std::string writer;        // in the names of hidden files (partition_lock.hpp)
+    // Only in a bucket.
+    std::int64_t serial = 0;
+    std::int64_t written_below = -1;
+    std::vector<listed_upload> uploads = {};
 
     bool operator==(const partition_index&) const = default;
 };

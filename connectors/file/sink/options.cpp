@@ -3,28 +3,137 @@
 #include <algorithm>
 #include <cstdlib>
 
-#include "connectors/file/sink/written_path.hpp"
+#include "connect/files/written_path.hpp"
 
 namespace weir::connectors::file::sink {
 namespace {
 
 constexpr std::size_t delimiter_bytes_max = 64;
 
-compression packing_of(const std::string& chosen, std::string_view path) {
+compression packing_of(const std::string& chosen, std::string_view path, bool is_parquet) {
+    if (is_parquet && path.ends_with(".parquet")) path.remove_suffix(std::size(".parquet") - 1);
     const bool automatic = chosen == "auto";
     if (chosen == "gzip" || (automatic && path.ends_with(".gz"))) return compression::gzip;
     if (chosen == "zstd" || (automatic && path.ends_with(".zst"))) return compression::zstd;
-    return compression::none;
+    if (chosen == "snappy" || (automatic && is_parquet && path.ends_with(".snappy")))
+        return compression::snappy;
+    return automatic && is_parquet ? compression::zstd : compression::none;
 }
 
 row_format format_of(const std::string& chosen, std::string_view path) {
     if (chosen == "csv") return row_format::csv;
-    if (chosen == "raw" || chosen == "text") return row_format::raw;
+    if (chosen == "raw" || chosen == "text" || chosen == "base64") return row_format::raw;
     for (const std::string_view ending : {".gz", ".zst"}) {
         if (path.ends_with(ending)) path.remove_suffix(ending.size());
     }
-    const bool automatic_csv = chosen != "json" && path.ends_with(".csv");
+    const bool automatic_csv = (chosen == "auto" || chosen.empty()) && path.ends_with(".csv");
     return automatic_csv ? row_format::csv : row_format::json;
+}
+
+void read_rows(const sdk::settings& from, row_options& rows, std::vector<finding>& wrong) {
+    const auto format = from.text("format");
+    rows.format = format_of(format, from.text("path"));
+    rows.is_java_text = format == "text";
+    rows.is_base64 = format == "base64";
+    rows.is_array = format == "json_array";
+    rows.ends_last_row = !from.has("final_delimiter") || from.boolean("final_delimiter");
+    rows.delimiter = from.text("delimiter");
+    rows.columns = from.list("columns");
+    const auto separator = from.text("csv.separator");
+    const bool fits = separator.size() == 1 && separator.find_first_of("\"\r\n") == separator.npos;
+    if (fits)
+        rows.separator = separator[0];
+    else
+        wrong.emplace_back("csv.separator",
+                           "must be one character other than a quote or a line break");
+    rows.header = from.boolean("csv.header");
+    const auto* const escape = "csv.escape_formulas";
+    rows.escapes_formulas = from.has(escape) ? from.boolean(escape) : !from.began_earlier();
+    for (const auto& name : from.list("fields")) {
+        const auto field = field_named(name);
+        if (!field || std::ranges::count(rows.fields, *field) > 0)
+            wrong.emplace_back("fields",
+                               "may have key, value, offset, timestamp and headers, once each");
+        else
+            rows.fields.push_back(*field);
+    }
+    if (!rows.fields.empty() && (rows.format == row_format::csv || rows.is_java_text))
+        wrong.emplace_back("fields", "is not available for the formats csv and text");
+    if (rows.is_base64 && rows.fields.empty()) rows.fields = {record_field::value};
+    if (!rows.ends_last_row && rows.format == row_format::csv)
+        wrong.emplace_back("final_delimiter", "cannot be false for the format csv");
+}
+
+void read_schema(const sdk::settings& from, sink_options& into, std::vector<finding>& wrong) {
+    auto& table = *into.table;
+    const auto columns = parse_columns(from.text("schema"), table.numeric);
+    if (!columns) return (void)wrong.emplace_back("schema", columns.error());
+    auto& layout = table.schema.emplace();
+    for (const auto& [is, uses_numeric_option] : *columns) {
+        layout.columns.push_back(is);
+        layout.origins.push_back(origin_named(is.name));
+        if (layout.origins.back() == column_origin::unchanged && is.kind != column_kind::list)
+            wrong.emplace_back("schema", "_unchanged must have the type text[]");
+        if (!uses_numeric_option || table.numeric.kind != column_kind::string) continue;
+        into.doubts.emplace_back(
+            "schema", "column \"" + is.name +
+                          "\" is a numeric without a precision of up to 38 digits, and is written "
+                          "as a string; give it one, or set numeric");
+    }
+}
+
+void read_table(const sdk::settings& from, sink_options& into, std::vector<finding>& wrong) {
+    auto& table = into.table.emplace();
+    table.fields = into.rows.fields;
+    table.rejects_unfit = from.text("unfit") == "reject";
+    table.separates_topics = into.path.has_topic();
+    const auto numeric = parse_type(from.text("numeric"), {.kind = column_kind::boolean});
+    const auto kind = numeric ? numeric->kind : column_kind::boolean;
+    if (kind == column_kind::string || kind == column_kind::float64 || kind == column_kind::decimal)
+        table.numeric = *numeric;
+    else
+        wrong.emplace_back("numeric", "must be string, double, or decimal(P,S) with P up to 38");
+    if (from.has("schema")) read_schema(from, into, wrong);
+    if (from.has("schema") && !table.fields.empty())
+        wrong.emplace_back("fields", "cannot be combined with schema; name _key or _offset there");
+    if (std::ranges::count(table.fields, record_field::headers) > 0)
+        wrong.emplace_back("fields", "cannot have headers in Parquet");
+    if (!into.rows.columns.empty())
+        wrong.emplace_back("columns", "is for CSV; name the columns of Parquet in schema");
+}
+
+void read_store(const sdk::settings& from, sink_options& into, std::vector<finding>& wrong) {
+    std::string_view place = into.path.directory();
+    place.remove_prefix(s3::scheme.size());
+    const auto bucket = place.substr(0, place.find('/'));
+    into.store = s3::read_options(from, std::string(bucket), [&](auto option, std::string reason) {
+        wrong.emplace_back(option, std::move(reason));
+    });
+    const auto prefix = place.substr(std::min(bucket.size() + 1, place.size()));
+    if (!prefix.empty() && !is_safe(prefix.substr(0, prefix.size() - 1)))
+        wrong.emplace_back("path", "must not have an empty, \".\", \"..\" or very long component");
+    // The key of an index has the names of the sink and of a topic.
+    if (prefix.size() > s3::key_bytes_max - 300) wrong.emplace_back("path", "is too long for S3");
+    const auto part_bytes = into.store->part_bytes;
+    if (into.memory_bytes < 2 * part_bytes)
+        wrong.emplace_back("memory", "must be at least twice s3.part_size");
+    // The last record or row group needs a reserve.
+    if (into.roll_size_bytes > part_bytes * (s3::parts_max - 100))
+        wrong.emplace_back("roll.size",
+                           "needs more than the 10,000 parts of S3; raise s3.part_size");
+}
+
+// Settings that are only for another format or destination.
+void check_unused(const sdk::settings& from, sink_options& options, std::vector<finding>& wrong) {
+    if (!options.table && from.has("schema"))
+        wrong.emplace_back("schema", "is only for Parquet; end path with .parquet, or set format");
+    if (!options.table && options.packing == compression::snappy)
+        wrong.emplace_back("compression", "snappy is only for Parquet");
+    for (const auto& each : s3::option_table) {
+        if (from.text("path").starts_with(s3::scheme) || each.initial.data() != nullptr) continue;
+        if (from.has(each.name))
+            options.doubts.emplace_back(each.name, "has no effect, because path is not in s3://");
+    }
 }
 
 void check_rows(const row_options& rows, bool has_offset, std::vector<finding>& wrong) {
@@ -48,6 +157,19 @@ void check_path(const sink_options& options, std::vector<finding>& wrong) {
                            "must contain {partition} if it contains {offset}, because offsets are "
                            "unique only within a partition");
     if (options.path.has_offset()) return;
+    if (options.table || options.store) {
+        const std::string what = options.table ? "a Parquet file" : "an object";
+        wrong.emplace_back("path",
+                           "must contain {partition} and {offset}, because the sink cannot "
+                           "append to " +
+                               what);
+        return;
+    }
+    if (options.roll_records != UINT64_MAX)
+        wrong.emplace_back("roll.records", "needs {offset} in path");
+    if (options.rows.is_array || !options.rows.ends_last_row)
+        wrong.emplace_back(options.rows.is_array ? "format" : "final_delimiter",
+                           "needs {offset} in path, because the sink cannot append to such a file");
     if (options.packing != compression::none)
         wrong.emplace_back(
             "compression",
@@ -62,7 +184,7 @@ sink_options read_options(const sdk::settings& from, std::vector<finding>& wrong
     sink_options out;
     const char* home = std::getenv("HOME");
     const auto path = from.text("path");
-    const auto plain = path_of(path, home == nullptr ? "" : home);
+    const auto plain = connect::files::path_of(path, home == nullptr ? "" : home);
     auto parsed = plain ? path_template::parse(*plain) : std::unexpected(plain.error());
     if (parsed)
         out.path = std::move(*parsed);
@@ -75,21 +197,16 @@ sink_options read_options(const sdk::settings& from, std::vector<finding>& wrong
     else if (!is_utc)
         out.path.set_zone(std::move(*zone));
     out.component = harmless(from.component());
-    out.packing = packing_of(from.text("compression"), path);
-    out.rows.format = format_of(from.text("format"), path);
-    out.rows.is_java_text = from.text("format") == "text";
-    out.rows.delimiter = from.text("delimiter");
-    out.rows.columns = from.list("columns");
-    const auto separator = from.text("csv.separator");
-    const bool fits = separator.size() == 1 && separator.find_first_of("\"\r\n") == separator.npos;
-    if (fits)
-        out.rows.separator = separator[0];
-    else
-        wrong.emplace_back("csv.separator",
-                           "must be one character other than a quote or a line break");
-    out.rows.header = from.boolean("csv.header");
-    const auto* const escape = "csv.escape_formulas";
-    out.rows.escapes_formulas = from.has(escape) ? from.boolean(escape) : !from.began_earlier();
+    out.data_dir = from.data_dir();
+    // An earlier release wrote JSON Lines, whatever the extension was.
+    const bool is_parquet =
+        from.text("format") == "parquet" ||
+        (from.text("format") == "auto" && path.ends_with(".parquet") && !from.began_earlier());
+    out.packing = packing_of(from.text("compression"), path, is_parquet);
+    read_rows(from, out.rows, wrong);
+    if (is_parquet) read_table(from, out, wrong);
+    if (from.text("tombstone") == "skip") out.tombstones = tombstone_rule::skip;
+    if (from.text("tombstone") == "fail") out.tombstones = tombstone_rule::fail;
     const auto at_least_one = [&from, &wrong](const char* name) {
         const auto number = from.integer(name);
         if (number < 1) wrong.emplace_back(name, "must be at least 1");
@@ -98,10 +215,17 @@ sink_options read_options(const sdk::settings& from, std::vector<finding>& wrong
     out.roll_size_bytes = static_cast<std::uint64_t>(at_least_one("roll.size"));
     out.roll_every_ms = at_least_one("roll.every");
     out.roll_idle_ms = at_least_one("roll.idle");
-    out.open_max = static_cast<std::size_t>(at_least_one("max_open"));
+    if (from.has("roll.records"))
+        out.roll_records = static_cast<std::uint64_t>(at_least_one("roll.records"));
+    if (from.has("memory")) out.memory_bytes = static_cast<std::size_t>(at_least_one("memory"));
+    if (parsed && path.starts_with(s3::scheme)) read_store(from, out, wrong);
+    // An upload needs no file descriptor.
+    out.open_max = out.store ? 10'000 : 64;
+    if (from.has("max_open")) out.open_max = static_cast<std::size_t>(at_least_one("max_open"));
     out.keep = static_cast<std::size_t>(std::max<std::int64_t>(from.integer("keep"), 0));
     out.sync = from.boolean("fsync");
     if (parsed) check_path(out, wrong);
+    check_unused(from, out, wrong);
     check_rows(out.rows, parsed && out.path.has_offset(), wrong);
     return out;
 }

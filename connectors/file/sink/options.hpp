@@ -1,5 +1,5 @@
 // options: the file sink's option table and its parsed form. Pure, except that it looks up the home
-// directory and the time zone if the path needs them.
+// directory, the time zone and AWS's settings if the path needs them.
 #pragma once
 
 #include <array>
@@ -8,35 +8,68 @@
 #include <utility>
 #include <vector>
 
-#include "connect/sdk/plugin.hpp"
-#include "connectors/file/sink/path_template.hpp"
-#include "connectors/file/sink/rows.hpp"
+#include "connect/files/parquet/writer.hpp"
+#include "connect/files/path_template.hpp"
+#include "connect/files/rows.hpp"
+#include "connect/files/s3/options.hpp"
+#include "connect/files/table/record_table.hpp"
 
 namespace weir::connectors::file::sink {
 
-enum class compression : std::uint8_t { none, gzip, zstd };
+using namespace connect::files;
 
-inline constexpr std::array<sdk::option, 15> option_table = {{
+enum class compression : std::uint8_t { none, gzip, zstd, snappy };
+enum class tombstone_rule : std::uint8_t { write, skip, fail };
+
+inline constexpr std::array<sdk::option, 23> own_option_table = {{
     {.name = "path",
      .required = true,
-     .text = "Path of the output files; may contain {topic}, {partition}, {offset}, {key} and "
+     .text = "Path of the output files, or s3://BUCKET/KEY; may contain {topic}, {partition}, "
+             "{offset}, {key} and "
              "dates such as %Y-%m-%d. With {offset} (the first offset in the file), each record is "
              "written exactly once. Without it, records are appended at least once.",
-     .writes_files = true},
+     .writes_files = true,
+     .content = WEIR_OPTION_OBJECT_PATH},
     {.name = "timezone",
      .initial = "UTC",
      .text = "Time zone of the dates in path: UTC, local, or a name such as Europe/Berlin."},
     {.name = "format",
      .initial = "auto",
-     .valid = "auto|json|csv|raw|text",
-     .text = "File format: JSON Lines, CSV, or raw values followed by delimiter. auto selects CSV "
-             "if path ends in .csv and JSON Lines otherwise. text is like raw, but writes values "
-             "as Connect's FileStreamSink does."},
+     .valid = "auto|json|csv|raw|text|parquet|json_array|base64",
+     .text = "File format: JSON Lines, CSV, raw values followed by delimiter, or Parquet. auto "
+             "selects CSV or Parquet if path ends in .csv or .parquet, and JSON Lines otherwise. "
+             "text is like raw, but writes values as Connect's FileStreamSink does, and base64 "
+             "encodes them. json_array writes one array."},
     {.name = "compression",
      .initial = "auto",
-     .valid = "auto|none|gzip|zstd",
+     .valid = "auto|none|gzip|zstd|snappy",
      .text = "Compression of the files; requires {offset} in path. auto selects it by the "
-             "extension, .gz or .zst."},
+             "extension, .gz or .zst, and zstd for Parquet. snappy is only for Parquet."},
+    {.name = "schema",
+     .text = "Parquet columns with Postgres's types, such as \"id bigint, ts timestamptz, _offset "
+             "bigint\". Default: the types of the records."},
+    {.name = "numeric",
+     .initial = "string",
+     .text = "Parquet type of a numeric without a precision of up to 38 digits: string, double or "
+             "decimal(P,S)."},
+    {.name = "unfit",
+     .initial = "nearest",
+     .valid = "nearest|reject",
+     .text = "What to do with a value that its Parquet column cannot hold, such as an infinite "
+             "date: write the nearest value, or treat the record as bad."},
+    {.name = "fields",
+     .type = WEIR_OPTION_LIST,
+     .text = "Parts of the record to write instead of its value alone: key, value, offset, "
+             "timestamp and headers. Not for csv and text."},
+    {.name = "tombstone",
+     .initial = "write",
+     .valid = "write|skip|fail",
+     .text = "What to do with a record whose value is null; fail treats it as a bad record."},
+    {.name = "final_delimiter",
+     .type = WEIR_OPTION_BOOLEAN,
+     .initial = "true",
+     .text = "Whether a newline or the delimiter also follows the last row of a file. Not for "
+             "csv."},
     {.name = "delimiter",
      .initial = "\n",
      .text = "Text written after each record in the raw format."},
@@ -70,6 +103,16 @@ inline constexpr std::array<sdk::option, 15> option_table = {{
      .valid = "1..",
      .text = "Time without a new record after which a file is finished (or closed, if path has no "
              "{offset})."},
+    {.name = "roll.records",
+     .type = WEIR_OPTION_INTEGER,
+     .valid = "1..",
+     .text = "Number of records at which a file is finished. Default: no limit."},
+    {.name = "memory",
+     .type = WEIR_OPTION_BYTES,
+     .initial = "256MiB",
+     .valid = "1048576..",
+     .text = "Memory for the buffers of one task. Beyond it, the largest ones are written out, or "
+             "spill to the data directory."},
     {.name = "keep",
      .type = WEIR_OPTION_INTEGER,
      .initial = "0",
@@ -78,15 +121,19 @@ inline constexpr std::array<sdk::option, 15> option_table = {{
              "files."},
     {.name = "max_open",
      .type = WEIR_OPTION_INTEGER,
-     .initial = "64",
      .valid = "1..10000",
-     .text = "Maximum number of open files; the least recently written one is closed first."},
+     .text = "Maximum number of open files; the least recently written one is closed first. "
+             "Default: 64, or 10000 in S3."},
     {.name = "fsync",
      .type = WEIR_OPTION_BOOLEAN,
      .initial = "true",
      .text = "Whether data is synced to disk before its offset is committed. If false, a power "
              "failure can lose records; a crash of Weir cannot."},
 }};
+inline constexpr auto option_table = s3::web::joined(own_option_table, s3::option_table);
+
+// An option and what is wrong with it.
+using finding = std::pair<std::string, std::string>;
 
 struct sink_options {
     path_template path;
@@ -99,10 +146,16 @@ struct sink_options {
     std::size_t open_max = 0;
     bool sync = true;
     std::string component;
+    std::uint64_t roll_records = UINT64_MAX;
+    std::size_t memory_bytes = SIZE_MAX;
+    tombstone_rule tombstones = tombstone_rule::write;
+    std::string data_dir;
+    std::optional<table_options> table;  // for Parquet
+    const parquet::library* parquet_library = nullptr;
+    std::optional<s3::store_options> store;  // for a path in S3
+    std::vector<finding> doubts;
 };
 
-// An option and what is wrong with it.
-using finding = std::pair<std::string, std::string>;
 // The options hold when nothing was found.
 sink_options read_options(const sdk::settings& from, std::vector<finding>& wrong);
 

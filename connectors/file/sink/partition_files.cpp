@@ -19,38 +19,25 @@ bool is_numbered(const finished_file& file) {
     return file.number != 0;
 }
 
-std::string index_stem(const sink_options& options, const std::string& topic,
-                       std::int32_t partition) {
-    return options.path.directory() + ".weir/" + options.component + '/' +
-           (options.path.has_topic() ? harmless(topic) + '-' : "") + std::to_string(partition);
-}
-
 }  // namespace
 
 partition_files::partition_files(disk& on, const sink_options& options, std::string topic,
                                  std::int32_t partition)
-    : disk_(on),
-      options_(options),
-      topic_(std::move(topic)),
-      directory_(options.path.directory()),
-      index_path_(index_stem(options, topic_, partition)),
-      lock_(on, index_path_) {}
-
-std::string partition_files::place_of(const finished_file& file) const {
-    return place_of(numbered_name(name_of(file.bucket, file.first), file.number));
-}
+    : partition_store(options, options.path.directory(), std::move(topic), partition),
+      disk_(on),
+      lock_(on, index_stem_) {}
 
 std::string partition_files::progress_of(std::string_view bucket, std::int64_t first) const {
-    return place_of(in_progress_name(name_of(bucket, first), writer_));
+    return directory_ + in_progress_name(connect::files::name_of(bucket, first), writer_);
 }
 
 std::string partition_files::next_index_of(const std::string& writer) const {
-    return index_path_ + ".index.next" + (writer.empty() ? "" : "." + writer);
+    return index_stem_ + ".index.next" + (writer.empty() ? "" : "." + writer);
 }
 
 result<> partition_files::check_format() {
     constexpr std::size_t first_line_bytes = 64;
-    const auto path = index_path_ + ".index";
+    const auto path = index_stem_ + ".index";
     const auto begin = disk_.read(path, 0, first_line_bytes);
     if (!begin) return std::unexpected(begin.error());
     const auto found = parse_index(begin->substr(0, begin->find('\n') + 1)).version;
@@ -61,25 +48,22 @@ result<> partition_files::check_format() {
 result<> partition_files::read_index(partition_index& into) {
     std::string text;
     while (true) {
-        const auto piece = disk_.read(index_path_ + ".index", text.size(), piece_bytes);
+        const auto piece = disk_.read(index_stem_ + ".index", text.size(), piece_bytes);
         if (!piece) return std::unexpected(piece.error());
         if (piece->empty()) break;
         text += *piece;
         if (text.size() > index_bytes_limit)
             return std::unexpected(
-                failure{index_path_ + ".index is too large to be a valid index"});
+                failure{index_stem_ + ".index is too large to be a valid index"});
     }
     into = parse_index(text);
     return {};
 }
 
 result<> partition_files::write_index() {
-    const partition_index all = {.topic = topic_,
-                                 .topic_id = topic_id_,
-                                 .floor = floor_,
-                                 .begun = begun_,
-                                 .finished = finished_,
-                                 .writer = writer_};
+    auto all = index();
+    all.begun = begun_;
+    all.writer = writer_;
     const auto lines = to_lines(all);
     const auto next = next_index_of(lock_.writer());
     auto to = disk_.open(next, {.empty = true});
@@ -87,7 +71,7 @@ result<> partition_files::write_index() {
     if (const auto done = (*to)->append(lines); !done) return done;
     if (const auto done = (*to)->sync(); !done) return done;
     if (const auto held = lock_.check(); !held) return held;
-    if (const auto done = disk_.rename(next, index_path_ + ".index"); !done) return done;
+    if (const auto done = disk_.rename(next, index_stem_ + ".index"); !done) return done;
     index_ = std::move(*to);
     has_numbers_ = std::ranges::any_of(finished_, is_numbered);
     index_bytes_max_ = std::max<std::uint64_t>(index_bytes_usual, 2 * lines.size());
@@ -101,13 +85,10 @@ result<> partition_files::add_line(const std::string& line, bool sync) {
 
 // A finished file never replaces another one, whoever wrote that.
 void partition_files::choose_name(finished_file& file) {
-    const auto wanted = place_of(file);
+    const auto wanted = file.number;
     while (disk_.exists(place_of(file)))
         ++file.number;
-    if (file.number == 0 || told_ || wanted == place_of(file)) return;
-    told_ = true;
-    notice_ = wanted + " already exists and is kept; new records are written to " + place_of(file) +
-              ", and later files are numbered in the same way";
+    if (file.number != wanted) note_taken_name(file);
 }
 
 // Files that another topic of this name had begun: nobody will write their records again. They stay
@@ -162,16 +143,11 @@ result<std::string> partition_files::open(origin from, lock_watch& watch) {
     partition_index found;
     if (const auto done = read_index(found); !done) return std::unexpected(done.error());
     if (const auto held = lock_.check(); !held) return std::unexpected(held.error());
-    if (!found.topic.empty() && found.topic != topic_)
-        return std::unexpected(failure{"the files of topics " + found.topic + " and " + topic_ +
-                                       " would have the same names: put {topic} into path"});
+    if (const auto same = check_topic(found); !same) return std::unexpected(same.error());
     std::string warning;
     writer_ = std::move(found.writer);
     begun_ = std::move(found.begun);
-    finished_ = std::move(found.finished);
-    floor_ = std::max(found.floor, from.start);
-    topic_id_ = from.topic_id != 0 ? from.topic_id : found.topic_id;
-    const bool other = found.topic_id != 0 && found.topic_id != topic_id_;
+    const bool other = adopt(found, from);
     if (other) keep_begun();
     discard();
     if (const auto done = complete_renames(); !done) return std::unexpected(done.error());
@@ -180,7 +156,7 @@ result<std::string> partition_files::open(origin from, lock_watch& watch) {
     writer_ = is_shared ? lock_.token() : lock_.writer();
     const bool set_back = from.start >= 0 && from.start < found.floor;
     if (other || set_back) {
-        warning = other ? "the topic was recreated; its existing files are kept"
+        warning = other ? recreated
                         : "reading begins before offset " + std::to_string(found.floor) +
                               ", which was already committed; records will be written again";
         finished_.clear();
@@ -188,38 +164,16 @@ result<std::string> partition_files::open(origin from, lock_watch& watch) {
     }
     // After a power failure the last line may be torn; its file was begun, or is not renamed.
     if (found.damaged_lines > 1 && warning.empty())
-        warning = index_path_ + ".index has damaged lines, which were ignored";
-    if (options_.keep > 0) kept_.assign(finished_.begin(), finished_.end());
-    prune(from.start);
-    for (const auto& each : finished_)
-        before_[each.bucket].push_back(each);
-    for (auto& [bucket, files] : before_)
-        std::ranges::sort(files, {}, &finished_file::first);
-    if (const auto done = remove_oldest(); !done) return std::unexpected(done.error());
+        warning = index_stem_ + ".index has damaged lines, which were ignored";
+    if (const auto done = resume_at(from.start); !done) return std::unexpected(done.error());
     if (const auto done = write_index(); !done) return std::unexpected(done.error());
     return warning;
 }
 
-result<bool> partition_files::begin_reading(std::int64_t offset) {
-    if (offset >= floor_) return false;
-    if (const auto done = forget(); !done) return std::unexpected(done.error());
-    return true;
-}
-
-void partition_files::release(std::int64_t committed) {
+result<> partition_files::release(std::int64_t committed) {
     if (committed > floor_ && index_ != nullptr) (void)add_line(floor_line(committed), false);
-}
-
-void partition_files::prune(std::int64_t below) {
-    const auto kept = std::min(options_.keep, finished_.size());
-    const auto end = finished_.end() - static_cast<std::ptrdiff_t>(kept);
-    const auto is_done = [below](const finished_file& file) { return file.last < below; };
-    finished_.erase(std::remove_if(finished_.begin(), end, is_done), end);
-}
-
-std::vector<finished_file> partition_files::finished_of(const std::string& bucket) const {
-    const auto found = before_.find(bucket);
-    return found == before_.end() ? std::vector<finished_file>() : found->second;
+    discard();
+    return {};
 }
 
 result<> partition_files::use_unique_names() {
@@ -288,23 +242,6 @@ result<> partition_files::finish(const finished_file& given) {
     return {};
 }
 
-result<> partition_files::remove_oldest() {
-    while (options_.keep > 0 && kept_.size() > options_.keep) {
-        if (const auto done = disk_.remove(place_of(kept_.front())); !done) return done;
-        kept_.pop_front();
-    }
-    return {};
-}
-
-result<> partition_files::forget() {
-    floor_ = -1;
-    topic_id_ = 0;  // the next task knows it
-    finished_.clear();
-    before_.clear();
-    kept_.clear();
-    return write_index();
-}
-
 void partition_files::abandon(const begun_file& file) {
     (void)disk_.remove(progress_of(file.bucket, file.first));
     std::erase(begun_, file);
@@ -314,10 +251,6 @@ void partition_files::discard() {
     for (const auto& each : begun_)
         (void)disk_.remove(progress_of(each.bucket, each.first));
     begun_.clear();
-}
-
-void partition_files::may_commit(std::int64_t offset) {
-    may_commit_before_ = std::exchange(may_commit_, offset);
 }
 
 }  // namespace weir::connectors::file::sink

@@ -10,6 +10,8 @@ constexpr std::size_t token_size = 10;
 constexpr std::size_t lock_bytes_max = 512;
 constexpr std::int64_t stale_after_ms = 5 * partition_lock::renew_every_ms;
 
+}  // namespace
+
 std::string random_token() {
     std::random_device random;
     std::string token(token_size, '0');
@@ -17,8 +19,6 @@ std::string random_token() {
         each = token_digits[random() % token_digits.size()];
     return token;
 }
-
-}  // namespace
 
 bool is_token(std::string_view text) {
     return text.size() == token_size && text.find_first_not_of(token_digits) == text.npos;

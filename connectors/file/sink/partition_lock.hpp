@@ -58,7 +58,8 @@ class partition_lock {
     std::uint8_t renewals_ = 0;
 };
 
-// Whether this is a token as partition_lock makes them.
+// Identifies a task.
+std::string random_token();
 bool is_token(std::string_view text);
 
 }  // namespace weir::connectors::file::sink

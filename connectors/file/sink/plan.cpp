@@ -24,7 +24,7 @@ sdk::outcome file_sink::plan(const sdk::host&, const sdk::change& change) {
     if (change.is_reset()) {
         change.report(WEIR_EFFECT_LEFTOVER, files + " stay, so their records are written twice",
                       "move or delete them first");
-    } else if (has_other("path")) {
+    } else if (has_other("path") || has_other("s3.endpoint")) {
         change.report(WEIR_EFFECT_LEFTOVER,
                       files + " stay, and the new path gets only later records",
                       "to write the earlier ones there too, afterwards " + reset);
@@ -32,7 +32,9 @@ sdk::outcome file_sink::plan(const sdk::host&, const sdk::change& change) {
         change.report(WEIR_EFFECT_LEFTOVER,
                       files + " keep their columns, and the sink waits if the new ones do not fit",
                       "move those files away");
-    } else if (has_other("format") || before->list("columns") != now->list("columns")) {
+    } else if (has_other("format") || has_other("schema") || has_other("numeric") ||
+               before->list("fields") != now->list("fields") ||
+               before->list("columns") != now->list("columns")) {
         change.report(WEIR_EFFECT_LEFTOVER, files + " keep their format and columns",
                       "to write them again, afterwards delete them and " + reset);
     }

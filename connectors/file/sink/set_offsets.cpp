@@ -4,17 +4,27 @@
 #include <thread>
 
 #include "base/time/clock.hpp"
+#include "connectors/file/sink/bucket_writer.hpp"
 #include "connectors/file/sink/file_sink.hpp"
+#include "connectors/file/sink/partition_files.hpp"
 
 namespace weir::connectors::file::sink {
 
-result<> partition_files::rewind(std::int64_t offset, lock_watch& watch) {
-    if (!disk_.exists(index_path_ + ".index")) return {};
-    if (auto known = check_format(); !known) return known;
-    if (const auto opened = open({}, watch); !opened) return std::unexpected(opened.error());
-    const auto comes_again = [offset](const finished_file& file) { return file.last >= offset; };
-    return offset < floor_ || std::ranges::any_of(finished_, comes_again) ? forget() : result<>{};
+namespace {
+
+result<> rewind_objects(const sink_options& options, std::span<const weir_partition> partitions) {
+    spill_file unused(options.data_dir);
+    bucket_writer bucket({}, options, unused);
+    std::deque<partition_objects> stores;
+    for (const auto& each : partitions)
+        stores.emplace_back(bucket, options, std::string(sdk::view(each.topic)), each.partition);
+    return bucket_writer::for_each(stores.size(), [&](std::size_t at) {
+        lock_watch none;
+        return stores[at].rewind(partitions[at].offset, none);
+    });
 }
+
+}  // namespace
 
 sdk::outcome file_sink::set_offsets(const sdk::host&, const sdk::settings& settings,
                                     std::span<const weir_partition> partitions) {
@@ -23,6 +33,11 @@ sdk::outcome file_sink::set_offsets(const sdk::host&, const sdk::settings& setti
     std::vector<finding> wrong;
     const auto options = read_options(settings, wrong);
     if (!options.path.has_offset()) return sdk::ok();
+    if (options.store) {
+        if (!wrong.empty()) return sdk::fatal(wrong[0].first + ": " + wrong[0].second);
+        const auto done = rewind_objects(options, partitions);
+        return done ? sdk::ok() : outcome_of(done.error());
+    }
     const auto machine = make_posix_disk(options.sync, sdk::confinement::of(settings));
     std::vector<weir_partition> waiting(partitions.begin(), partitions.end());
     lock_watch watch;

@@ -7,9 +7,9 @@
 #include "base/text/ascii.hpp"
 #include "base/text/base64.hpp"
 #include "base/time/calendar.hpp"
+#include "base/time/postgres_time.hpp"
 #include "connect/data/decimal.hpp"
 #include "connectors/postgres/types/oids.hpp"
-#include "connectors/postgres/types/text_time.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -19,7 +19,7 @@ using data::encoding;
 
 // Postgres's numeric has at most 147,455 digits.
 constexpr std::size_t numeric_bytes_max = 62'000;
-// Debezium's infinite timestamps are close to the limits of 64 bits in every unit.
+// Debezium's base::infinite timestamps are close to the limits of 64 bits in every unit.
 constexpr std::int64_t endless_timestamp = 9'223'372'036'825'200'000;
 
 bool is_one_of(encoding is, std::string_view letters) {
@@ -44,14 +44,6 @@ void append_with_era(std::string& out, std::string_view iso) {
     out.append(rest).append(*year > 0 ? "" : " BC");
 }
 
-void append_duration(std::string& out, std::int64_t us) {
-    constexpr std::int64_t hour_us = 3'600'000'000;
-    char text[iso_size_max];
-    out += us < 0 ? "-" : "";
-    base::append_number(out, std::abs(us / hour_us), 2);
-    out.append(text + 2, write_iso_time(std::abs(us % hour_us), -1, text));
-}
-
 // Returns false if the count is out of range.
 bool append_time(std::string& out, std::int64_t count, encoding is) {
     const auto limit =
@@ -63,13 +55,13 @@ bool append_time(std::string& out, std::int64_t count, encoding is) {
     if (is_one_of(is, "rR")) count = base::floor_divide(count, 1000);
     if (is_one_of(is, "pP") && __builtin_mul_overflow(count, 1000, &count)) return false;
     if (count < -endless_timestamp / 2 && is != encoding::interval) return false;
-    char text[iso_size_max];
+    char text[base::iso_size_max];
     if (is == encoding::date)
-        append_with_era(out, {text, write_iso_date(count, text)});
+        append_with_era(out, {text, base::write_iso_date(count, text)});
     else if (is_one_of(is, "PQR"))
-        append_with_era(out, {text, write_iso_timestamp(count, -1, text)});
+        append_with_era(out, {text, base::write_iso_timestamp(count, -1, text)});
     else
-        append_duration(out, count);
+        out.append(text, base::write_interval({.us = count}, text));
     return true;
 }
 

@@ -3,12 +3,12 @@
 #include <charconv>
 #include <cmath>
 
+#include "base/time/postgres_time.hpp"
 #include "connectors/postgres/types/codec.hpp"
 #include "connectors/postgres/types/shape_values.hpp"
 #include "connectors/postgres/types/text_bytes.hpp"
 #include "connectors/postgres/types/text_decimal.hpp"
 #include "connectors/postgres/types/text_nested.hpp"
-#include "connectors/postgres/types/text_time.hpp"
 
 namespace weir::connectors::postgres {
 
@@ -139,7 +139,7 @@ class decoding {
         Number number = 0;
         const auto* const end = text.data() + text.size();
         const auto read = std::from_chars(text.data(), end, number);
-        // A numeric may be larger or smaller than any double: infinite, or zero.
+        // A numeric may be larger or smaller than any double: base::infinite, or zero.
         if (read.ec == std::errc::result_out_of_range)
             number = std::abs(std::strtold(std::string(text).c_str(), nullptr)) > 1
                          ? (text.front() == '-' ? -INFINITY : INFINITY)
@@ -264,29 +264,29 @@ class decoding {
     }
 
     failure infinite_text(std::int64_t which) {
-        return give_text(which == infinite ? "infinity" : "-infinity");
+        return give_text(which == base::infinite ? "infinity" : "-infinity");
     }
     static bool is_infinite(std::int64_t number) {
-        return number == infinite || number == minus_infinite;
+        return number == base::infinite || number == base::minus_infinite;
     }
 
     failure date(std::string_view text) {
-        const auto days = parse_date(text);
+        const auto days = base::parse_date(text);
         if (!days) return not_read;
         if (with_.is == form::date_iso) {
             if (is_infinite(*days)) return infinite_text(*days);
-            char* const begin = memory_.take_text(iso_size_max);
-            char* end = write_iso_date(*days, begin);
+            char* const begin = memory_.take_text(base::iso_size_max);
+            char* end = base::write_iso_date(*days, begin);
             *end++ = 'Z';
             return give_written(begin, end);
         }
-        // The ends of 32 bits are Postgres's own infinite dates.
+        // The ends of 32 bits are Postgres's own base::infinite dates.
         const auto kind = with_.is == form::date_connect ? WEIR_DATE : WEIR_INT32;
         return give_integer(kind, std::clamp<std::int64_t>(*days, INT32_MIN, INT32_MAX));
     }
 
     failure time(std::string_view text) {
-        const auto us = parse_time(text);
+        const auto us = base::parse_time(text);
         if (!us) return not_read;
         switch (with_.is) {
             case form::time_ms:
@@ -302,15 +302,15 @@ class decoding {
         }
     }
     failure iso_time(std::int64_t us) {
-        char* const begin = memory_.take_text(iso_size_max);
-        char* end = write_iso_time(us, -1, begin);
+        char* const begin = memory_.take_text(base::iso_size_max);
+        char* end = base::write_iso_time(us, -1, begin);
         *end++ = 'Z';
         return give_written(begin, end);
     }
 
     failure zoned_time_of(std::string_view text) {
         constexpr std::int64_t day_us = 86'400'000'000;
-        const auto read = parse_zoned_time(text);
+        const auto read = base::parse_zoned_time(text);
         if (!read) return not_read;
         // In UTC; the day's end stays where it is when it already is in UTC.
         if (read->offset_s == 0) return iso_time(read->local_us);
@@ -319,12 +319,12 @@ class decoding {
     }
 
     failure timestamp(std::string_view text) {
-        const auto us = parse_timestamp(text);
+        const auto us = base::parse_timestamp(text);
         if (!us) return text.starts_with("2942") && text.find('-') == 6 ? too_late : not_read;
         const bool infinity = is_infinite(*us);
-        const auto ms = *us == infinite         ? infinite_ms
-                        : *us == minus_infinite ? minus_infinite_ms
-                                                : *us / 1000 - (*us % 1000 < 0 ? 1 : 0);
+        const auto ms = *us == base::infinite         ? infinite_ms
+                        : *us == base::minus_infinite ? minus_infinite_ms
+                                                      : *us / 1000 - (*us % 1000 < 0 ? 1 : 0);
         std::int64_t ns = *us;
         switch (with_.is) {
             case form::timestamp_ms:
@@ -340,24 +340,24 @@ class decoding {
                 break;
         }
         if (infinity) return infinite_text(*us);
-        char* const begin = memory_.take_text(iso_size_max);
-        char* end = write_iso_timestamp(*us, with_.digits, begin);
+        char* const begin = memory_.take_text(base::iso_size_max);
+        char* end = base::write_iso_timestamp(*us, with_.digits, begin);
         *end++ = 'Z';
         return give_written(begin, end);
     }
 
     failure interval_of(std::string_view text) {
-        if (const auto infinity = infinity_of(text)) {
+        if (const auto infinity = base::infinity_of(text)) {
             if (with_.is == form::interval_iso) return infinite_text(*infinity);
             return give_integer(WEIR_INT64, *infinity);
         }
-        const auto read = parse_interval(text);
+        const auto read = base::parse_interval(text);
         if (!read) return not_read;
         if (with_.is == form::interval_iso) {
-            char* const begin = memory_.take_text(iso_size_max);
-            return give_written(begin, write_iso_interval(*read, begin));
+            char* const begin = memory_.take_text(base::iso_size_max);
+            return give_written(begin, base::write_iso_interval(*read, begin));
         }
-        const auto us = interval_us(*read);
+        const auto us = base::interval_us(*read);
         if (!us) return interval_too_long;
         return give_integer(WEIR_INT64, *us);
     }

@@ -53,6 +53,9 @@ codec make_exact_codec(const column_type& of, const type_map& types, schema_book
     const bool is_list = usual.is == form::array && of.dimensions == 1 && usual.delimiter == ',';
     auto parts = exact_schema(is_list ? *usual.element : usual);
     if (is_list) parts.parameters.emplace_back(connect::data::array_hint, "");
+    if (!is_list && usual.is == form::array && usual.delimiter == ',')
+        parts.parameters.emplace_back(connect::data::details_hint,
+                                      connect::data::element_details(*usual.schema));
     return {.is = is_list ? form::verbatim_list : form::verbatim, .schema = book.add(parts)};
 }
 

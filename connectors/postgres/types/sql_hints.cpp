@@ -98,6 +98,11 @@ schema_change column_hints(const codec& with, const column_type& of, std::string
     if (hint.is != encoding::untyped)
         out.parameters.emplace_back(connect::data::encoding_hint,
                                     static_cast<char>(hint.is) + std::to_string(hint.scale));
+    const auto digits = of.type == oids::numeric ? numeric_digits_of(of.modifier) : std::nullopt;
+    if (digits && with.is == form::decimal_text)
+        out.parameters.emplace_back(
+            connect::data::details_hint,
+            std::to_string(digits->precision) + ',' + std::to_string(digits->scale));
     if (hint.differs != caveat::none)
         out.parameters.emplace_back(connect::data::caveat_hint,
                                     std::string(1, static_cast<char>(hint.differs)));

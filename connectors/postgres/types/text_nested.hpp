@@ -1,4 +1,4 @@
-// text_nested: values with parts as Postgres writes them: arrays, hstore, geometric types. They are
+// text_nested: values with parts as Postgres writes them: hstore and geometric types. They are
 // taken apart to views; what has escapes is copied to the batch's memory. Pure.
 #pragma once
 
@@ -7,40 +7,14 @@
 #include <span>
 #include <string_view>
 
-#include "connect/data/arena.hpp"
+#include "connect/data/array_reader.hpp"
 
 namespace weir::connectors::postgres {
 
 using connect::data::arena;
 
-inline constexpr int array_dimensions_max = 6;  // Postgres's MAXDIM
-
-// {1,2,NULL}, {{1,2},{3,4}}, [0:1]={a,"b c"}: from its begin to its end, one step a part.
-class array_reader {
-  public:
-    enum class part : std::uint8_t { open, close, element, null, end, wrong };
-
-    // box[] has ; between its elements.
-    explicit array_reader(std::string_view text, char delimiter = ',');
-    // How many braces it begins with; 0: it is no array.
-    int dimensions() const { return dimensions_; }
-    bool is_empty() const { return empty_; }
-    // `element` is the text of an element.
-    part next(arena& memory, std::string_view& element);
-    // How many parts follow in the braces just opened, itself not moved; for arrays in the arena.
-    std::size_t count() const;
-
-  private:
-    part quoted(arena& memory, std::string_view& element);
-
-    std::string_view text_;
-    std::size_t at_ = 0;
-    char delimiter_;
-    int dimensions_ = 0;
-    int depth_ = 0;
-    bool empty_ = false;
-    bool behind_part_ = false;  // an element or closed braces
-};
+using connect::data::array_dimensions_max;
+using connect::data::array_reader;
 
 struct hstore_pair {
     std::string_view key;

@@ -5,12 +5,12 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/time/postgres_time.hpp"
 #include "connect/converters/json_writer.hpp"
 #include "connectors/postgres/types/codec.hpp"
 #include "connectors/postgres/types/text_bytes.hpp"
 #include "connectors/postgres/types/text_decimal.hpp"
 #include "connectors/postgres/types/text_nested.hpp"
-#include "connectors/postgres/types/text_time.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -203,9 +203,9 @@ TEST(text_parsers, refuse_what_postgres_does_not_write) {
     arena memory;
     for (const auto* each : {"", "2024", "2024-13-01", "2024-01-01x", "2024-01-01 25:00:00",
                              "2024-01-01 10:00:00+", "2024-01-01 10:00:00 AD"})
-        EXPECT_EQ(parse_timestamp(each), std::nullopt) << each;
+        EXPECT_EQ(base::parse_timestamp(each), std::nullopt) << each;
     for (const auto* each : {"", "1", "1 year2", "1 week", "04:05", "99999999999999 years"})
-        EXPECT_FALSE(parse_interval(each)) << each;
+        EXPECT_FALSE(base::parse_interval(each)) << each;
     for (const auto* each : {"", ".", "-", "1.2.3", "1e5", "0x1"})
         EXPECT_FALSE(parse_decimal(each, memory)) << each;
     EXPECT_FALSE(parse_decimal("1.23", 1, memory));

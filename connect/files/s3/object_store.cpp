@@ -1,0 +1,259 @@
+#include "connect/files/s3/object_store.hpp"
+
+#include <thread>
+
+#include "base/text/ascii.hpp"
+#include "base/text/base64.hpp"
+#include "base/text/lists.hpp"
+#include "base/text/md5.hpp"
+#include "base/time/backoff.hpp"
+#include "base/time/clock.hpp"
+
+namespace weir::connect::files::s3 {
+namespace {
+
+constexpr const char* token_header = "x-amz-meta-weir-upload";
+enum wanted_header : std::uint8_t { etag_at, token_at, region_at };
+constexpr int attempts_max = 3;
+// A slower failure is left to the host, which reports it.
+constexpr std::int64_t quick_failure_ms = 2000;
+// For larger bodies, the signature covers their checksum instead, which costs less.
+constexpr std::size_t signed_bytes_max = std::size_t{64} << 10;
+
+bool is_success(int status) {
+    return status >= 200 && status < 300;
+}
+
+// OpenSSL in FIPS mode has no MD5.
+std::string content_md5(std::string_view body) {
+    static const bool has_md5 = base::to_hex(base::md5("")).starts_with("d41d8cd9");
+    return has_md5 ? base::to_base64(base::md5(body)) : "";
+}
+
+std::string upload_query(const upload_name& upload) {
+    std::string out = "uploadId=";
+    web::percent_encode(upload.id, out);
+    return out;
+}
+
+// Without a type, S3 would store the type of a form.
+std::vector<std::pair<std::string, std::string>> creation_headers(const store_options& options) {
+    auto out = options.object_headers;
+    out.emplace_back("content-type", "application/octet-stream");
+    return out;
+}
+
+}  // namespace
+
+object_store::object_store(store_options options, const sdk::host& host)
+    : options_(std::move(options)),
+      watch_{.host = host},
+      transport_(options_.client, watch_),
+      credentials_(options_.login, watch_) {}
+
+std::string object_store::url_of(std::string_view key) const {
+    return std::string(scheme).append(options_.bucket).append("/").append(key);
+}
+
+object_store::reply object_store::attempt(const call& what, const std::string& checksum) {
+    const auto login = credentials_.get();
+    if (!login) return {{.failure = login.error(), .took_ms = quick_failure_ms}};
+    web::request request{.method = what.method,
+                         .to = options_.root,
+                         .headers = what.headers,
+                         .body = what.body,
+                         .wanted_headers = {"ETag", token_header, "x-amz-bucket-region"}};
+    request.to.target += base::join(base::split(what.key, '/'), "/", [](std::string_view part) {
+        std::string encoded;
+        web::percent_encode(part, encoded);
+        return encoded;
+    });
+    if (!what.query.empty()) request.to.target += '?' + what.query;
+    if (!what.condition.first.empty() && accepts_conditions_)
+        request.headers.push_back(what.condition);
+    if (!checksum.empty()) request.headers.emplace_back("content-md5", checksum);
+    const bool skips_body = !checksum.empty() && what.body->size() > signed_bytes_max;
+    sign(request, *login, {options_.login.region, "s3", base::wall_ms(), skips_body});
+    // A compressed response has a weak ETag. Proxies change this header, so it is not signed.
+    request.headers.emplace_back("accept-encoding", "identity");
+    reply out{transport_.send(std::move(request)), {}, login->source};
+    out.headers.resize(region_at + 1);
+    // The completion of an upload can fail after its status was sent.
+    if (!is_success(out.status) || std::string_view(what.method) == "POST")
+        out.code = xml_text(out.body, "Code");
+    if (is_success(out.status) && !out.code.empty()) out.status = 500;
+    return out;
+}
+
+object_store::reply object_store::perform(const call& what) {
+    const bool is_put = std::string_view(what.method) == "PUT";
+    const auto checksum = is_put ? content_md5(*what.body) : "";
+    bool has_renewed = false;
+    for (int attempts = 1;; ++attempts) {
+        auto got = attempt(what, checksum);
+        const int status = got.status;
+        if (status == 501 && !what.condition.first.empty() && attempts < attempts_max) {
+            accepts_conditions_ = obeys_conditions_ = false;
+            continue;
+        }
+        // The response to HEAD has no code that would tell of an expired token.
+        const bool is_expired = status == 400 && (got.code.empty() || got.code.contains("Token"));
+        if (is_expired || status == 401 || status == 403 || status == 419) {
+            credentials_.distrust();
+            if (!std::exchange(has_renewed, true)) continue;
+        }
+        const bool is_temporary = status == 0 || status == 408 || status == 429 || status >= 500 ||
+                                  got.code == "RequestTimeout" || got.code == "BadDigest";
+        if (!is_temporary || attempts >= attempts_max || got.took_ms >= quick_failure_ms)
+            return got;
+        std::this_thread::sleep_for(std::chrono::milliseconds(base::backoff(attempts, 50, 1000)));
+    }
+}
+
+std::unexpected<failure> object_store::failed(const call& what, const reply& got) const {
+    auto reason = "cannot " + std::string(what.action) + " " + url_of(what.key) + ": ";
+    reason += error_text(got);
+    auto region = got.status == 0 ? "" : got.headers[region_at];
+    if (region.empty()) region = xml_text(got.body, "Region");
+    if (!region.empty() && region != options_.login.region && got.status != 403) {
+        reason += "; set s3.region = \"" + region + "\"";
+    } else if (got.status == 301) {
+        reason += "; correct s3.region or s3.endpoint";
+    } else if (got.code == "RequestTimeTooSkewed") {
+        reason += "; correct this machine's clock";
+    } else if (got.code == "NoSuchBucket") {
+        reason += "; create the bucket, or correct path";
+    } else if (got.status == 401 || got.status == 403 || got.code.contains("Token")) {
+        reason += "; the credentials are from " + got.login_source;
+        if (got.code.empty() || got.code == "AccessDenied")
+            reason +=
+                ", and need s3:ListBucket, s3:GetObject, s3:PutObject and "
+                "s3:AbortMultipartUpload";
+    }
+    return retry_for(std::move(reason));
+}
+
+result<std::optional<stored_object>> object_store::read(const char* method,
+                                                        const std::string& key) {
+    const call what{"read", method, key};
+    auto got = perform(what);
+    if (got.status == 404 && (got.code.empty() || got.code == "NoSuchKey")) return std::nullopt;
+    if (got.is_cut) return retry_for(url_of(key) + " is too large to be one of Weir's");
+    if (got.status != 200 || !got.failure.empty()) return failed(what, got);
+    return stored_object{std::move(got.body), got.headers[etag_at], got.headers[token_at]};
+}
+
+result<std::optional<stored_object>> object_store::get(const std::string& key) {
+    return read("GET", key);
+}
+
+result<std::optional<stored_object>> object_store::head(const std::string& key) {
+    return read("HEAD", key);
+}
+
+result<std::optional<std::string>> object_store::put_if(const std::string& key,
+                                                        const std::string& etag, std::string body) {
+    const call what{
+        .action = "write",
+        .method = "PUT",
+        .key = key,
+        .headers = creation_headers(options_),
+        .body = std::make_shared<const std::string>(std::move(body)),
+        .condition = {etag.empty() ? "if-none-match" : "if-match", etag.empty() ? "*" : etag}};
+    const auto got = perform(what);
+    if (got.status == 412 || got.status == 409 || got.code == "NoSuchKey") return std::nullopt;
+    if (!is_success(got.status)) return failed(what, got);
+    if (got.headers[etag_at].empty())
+        return retry_for("the response for " + url_of(key) + " has no ETag; check s3.endpoint");
+    return got.headers[etag_at];
+}
+
+result<> object_store::remove(const std::string& key) {
+    const call what{"delete", "DELETE", key};
+    const auto got = perform(what);
+    if (is_success(got.status) || got.code == "NoSuchKey") return {};
+    return failed(what, got);
+}
+
+result<upload_name> object_store::create_upload(const std::string& key, std::string_view token) {
+    call what{"upload", "POST", key, "uploads", creation_headers(options_)};
+    what.headers.emplace_back(token_header, token);
+    const auto got = perform(what);
+    auto id = xml_text(got.body, "UploadId");
+    if (!is_success(got.status) || id.empty()) return failed(what, got);
+    return upload_name{key, std::move(id)};
+}
+
+result<std::string> object_store::upload_part(const upload_name& upload, std::size_t number,
+                                              std::shared_ptr<const std::string> body) {
+    const call what{.action = "upload",
+                    .method = "PUT",
+                    .key = upload.key,
+                    .query = "partNumber=" + std::to_string(number) + '&' + upload_query(upload),
+                    .body = std::move(body)};
+    const auto got = perform(what);
+    if (got.code == "NoSuchUpload")
+        return restart_for("the upload of " + url_of(upload.key) +
+                           " was aborted, by another task or by a lifecycle rule");
+    if (!is_success(got.status) || got.headers[etag_at].empty()) return failed(what, got);
+    return got.headers[etag_at];
+}
+
+result<bool> object_store::complete(const upload_name& upload, std::span<const std::string> etags,
+                                    std::string_view token) {
+    const auto is_ours = [token](const std::optional<stored_object>& found) {
+        return found && found->token == token;
+    };
+    const auto taken = obeys_conditions_ ? std::nullopt : head(upload.key);
+    if (!taken) return std::unexpected(taken.error());
+    if (!*taken) {
+        std::string list = "<CompleteMultipartUpload>";
+        for (std::size_t index = 0; index < etags.size(); ++index) {
+            list += "<Part><PartNumber>" + std::to_string(index + 1) + "</PartNumber><ETag>" +
+                    xml_escaped(etags[index]) + "</ETag></Part>";
+        }
+        const call what{
+            .action = "complete",
+            .method = "POST",
+            .key = upload.key,
+            .query = upload_query(upload),
+            .headers = {{"content-type", "application/xml"}},
+            .body = std::make_shared<const std::string>(list + "</CompleteMultipartUpload>"),
+            .condition = {"if-none-match", "*"}};
+        const auto got = perform(what);
+        if (is_success(got.status) && got.body.contains("CompleteMultipartUploadResult"))
+            return true;
+        const bool is_refused = got.status == 409 || got.status == 412 ||
+                                got.code == "NoSuchUpload" || got.code == "InvalidPart" ||
+                                got.code == "PreconditionFailed" ||
+                                got.code == "ConditionalRequestConflict";
+        if (!is_refused) return failed(what, got);
+    }
+    auto found = head(upload.key);
+    if (!found) return std::unexpected(found.error());
+    if (is_ours(*found)) return true;
+    // A frozen task may be about to complete it.
+    if (const auto aborted = abort(upload); !aborted) return std::unexpected(aborted.error());
+    found = head(upload.key);
+    if (!found) return std::unexpected(found.error());
+    return is_ours(*found);
+}
+
+result<> object_store::abort(const upload_name& upload) {
+    const call what{"abort the upload of", "DELETE", upload.key, upload_query(upload)};
+    const auto got = perform(what);
+    if (is_success(got.status) || got.code == "NoSuchUpload") return {};
+    return failed(what, got);
+}
+
+result<bool> object_store::probe(const std::string& key) {
+    const std::string text = "Weir tests conditional writes with this object.\n";
+    auto written = put_if(key, "", text);
+    if (written && *written) written = put_if(key, "", text);
+    if (written && !*written) written = put_if(key, '"' + std::string(32, '0') + '"', text);
+    if (!written) return std::unexpected(written.error());
+    if (*written) obeys_conditions_ = false;
+    return obeys_conditions_.load();
+}
+
+}  // namespace weir::connect::files::s3

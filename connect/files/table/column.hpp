@@ -1,0 +1,65 @@
+// column: a column of a table in a lake, with the types that Parquet and Iceberg share. Pure.
+#pragma once
+
+#include <cstdint>
+#include <expected>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace weir::connect::files {
+
+enum class column_kind : std::uint8_t {
+    boolean,
+    int32,
+    int64,
+    float32,
+    float64,
+    decimal,
+    date,
+    timestamp,    // microseconds, without a zone
+    timestamptz,  // microseconds, in UTC
+    string,
+    json,  // a string in the file, which holds a JSON document
+    binary,
+    list,    // one child
+    map,     // a key, which is never null, and a value
+    record,  // at least one child
+};
+
+inline constexpr int precision_max = 38;
+
+struct column {
+    std::string name = {};
+    column_kind kind = column_kind::string;
+    int precision = 0;  // of a decimal
+    int scale = 0;
+    std::vector<column> children = {};
+
+    bool operator==(const column&) const = default;
+};
+
+column list_of(column element);
+// The column for Postgres's numeric(P,S), whose scale may be negative or above the precision.
+// Its precision may exceed precision_max.
+column decimal_column(int precision, int scale);
+// 4, 8, or the size of the big-endian form above 18 digits.
+std::size_t decimal_bytes(int precision);
+// As Postgres names it.
+std::string type_name(const column& of);
+// The narrowest type that holds the values of both, under the first one's name.
+column widened(const column& first, const column& second);
+
+// A type by Postgres's name, such as "numeric(10,2)[]". `numeric` stands for a numeric without a
+// precision of up to 38 digits.
+std::expected<column, std::string> parse_type(std::string_view text, const column& numeric);
+
+struct column_list_entry {
+    column is;
+    bool uses_numeric_option = false;
+};
+// The list of CREATE TABLE: "id bigint, \"a b\" text". Names keep their case.
+std::expected<std::vector<column_list_entry>, std::string> parse_columns(std::string_view text,
+                                                                         const column& numeric);
+
+}  // namespace weir::connect::files

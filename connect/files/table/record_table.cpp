@@ -1,0 +1,437 @@
+#include "connect/files/table/record_table.hpp"
+
+#include <algorithm>
+
+#include "base/json/escape.hpp"
+#include "base/text/ascii.hpp"
+#include "base/text/utf8.hpp"
+#include "connect/data/reload_headers.hpp"
+#include "connect/data/row_form.hpp"
+#include "connect/data/schema_parameter.hpp"
+#include "connect/data/toast_placeholder.hpp"
+#include "connect/files/value_text.hpp"
+
+namespace weir::connect::files {
+namespace {
+
+using origin = column_origin;
+
+// Records whose names never repeat must not widen the files without end.
+constexpr std::size_t carried_columns_max = 2000;
+constexpr std::size_t warnings_max = 1000;
+
+enum class record_kind : std::uint8_t {
+    text,       // not a JSON object
+    untyped,    // an object without types
+    row,        // typed, and no change
+    change,     // an insert or update of a table or view
+    removal,    // a delete event, which has at least the key's columns
+    rowless,    // a truncate, or the tombstone of a table or view
+    tombstone,  // of any other topic
+};
+
+record_kind kind_of(const data::row_form& form) {
+    if (form.is_absent())
+        return form.is_of_view() || form.is_captured() ? record_kind::rowless
+                                                       : record_kind::tombstone;
+    if (data::is_null(form.row())) return record_kind::rowless;
+    if (form.is_event() && form.op() == 'd') return record_kind::removal;
+    if (form.is_event() || form.is_of_view()) return record_kind::change;
+    if (form.row().schema != nullptr) return record_kind::row;
+    return form.is_text() ? record_kind::text : record_kind::untyped;
+}
+
+std::vector<std::string_view> omitted_columns(const weir_schema* row) {
+    std::vector<std::string_view> out;
+    for (std::uint32_t index = 0; row != nullptr && index < row->parameter_count; ++index) {
+        const auto& each = row->parameters[index];
+        if (data::view(each.key) == data::omitted_hint) out.push_back(data::view(each.value));
+    }
+    return out;
+}
+
+std::string_view key_bytes(const weir_record& record) {
+    return record.key.kind == WEIR_BYTES ? data::text(record.key) : "";
+}
+
+// Rows nearly always have their members in the same order, so `hint` follows them.
+const weir_value* find_member(const weir_value& row, std::string_view name, std::size_t& hint) {
+    const auto is_at = [&](std::size_t at) { return data::text(row.of.items[2 * at]) == name; };
+    if (hint < row.count && is_at(hint)) return &row.of.items[2 * hint + 1];
+    for (std::size_t at = row.count; at-- > 0;) {
+        if (is_at(at)) return &row.of.items[2 * (hint = at) + 1];
+    }
+    return nullptr;
+}
+
+}  // namespace
+
+struct record_table::record_shape {
+    const weir_schema* schema = nullptr;  // without a row: that of the topic's rows, for the key
+    record_kind kind = record_kind::untyped;
+
+    auto operator<=>(const record_shape&) const = default;
+    bool has_row() const { return kind < record_kind::rowless; }
+    std::vector<std::string_view> omitted() const {
+        return omitted_columns(has_row() ? schema : nullptr);
+    }
+};
+
+// How to write the records of one shape to a layout.
+struct record_table::row_plan {
+    struct entry {
+        column_plan plan;
+        column_origin origin = column_origin::member;
+        std::size_t index = 0;  // of the column
+        std::size_t hint = 0;
+    };
+    file_columns* columns = nullptr;
+    std::vector<entry> entries;  // `unchanged` is the last one
+    std::vector<std::string_view> omitted;
+    data::toast_placeholder placeholder;
+    std::string refusal;  // why every record of this shape is bad
+    bool fits = true;
+    bool lists_unchanged = false;
+};
+
+struct record_table::file_columns {
+    table_layout layout;
+    std::size_t leaf_count = 0;
+    std::vector<char> was_found;  // by column: whether a row has had the member
+    bool has_rows = false;
+    std::map<record_shape, row_plan> plans;
+
+    explicit file_columns(table_layout given)
+        : layout(std::move(given)), was_found(layout.columns.size()) {
+        for (const auto& each : layout.columns)
+            leaf_count = plan_column(each, {}, leaf_count).end_leaf;
+    }
+};
+
+record_table::record_table(table_options options) : options_(std::move(options)) {
+    if (options_.schema) fixed_columns_ = std::make_shared<file_columns>(*options_.schema);
+}
+
+record_table::~record_table() = default;
+
+const table_layout& record_table::layout_of(const file_columns& columns) {
+    return columns.layout;
+}
+
+column_batch record_table::empty_batch(const file_columns& columns) {
+    return {.leaves = std::vector<leaf_values>(columns.leaf_count)};
+}
+
+record_table::topic_state& record_table::state_of(const weir_record& record) {
+    const auto topic = data::view(record.topic);
+    if (last_topic_ == nullptr || last_topic_->first != topic)
+        last_topic_ = &*topics_.try_emplace(std::string(topic)).first;
+    return last_topic_->second;
+}
+
+record_table::record_shape record_table::shape_of(const weir_record& record) {
+    const data::row_form form(record.value);
+    record_shape out = {form.row().schema, kind_of(form)};
+    if (!out.has_row()) out.schema = state_of(record).latest_schema;
+    return out;
+}
+
+bool record_table::skips(const weir_record& record) {
+    const data::row_form form(record.value);
+    if (form.is_event()) {
+        if (form.op() == 'd' && (form.row().schema != nullptr || options_.schema))
+            state_of(record).last_deletes[record.partition] = {record.offset,
+                                                               std::string(key_bytes(record))};
+        // The truncate that begins a topic removes nothing.
+        return form.op() == 's' ||
+               (form.op() == 't' && record.offset == 0 && data::begins_snapshot(form.event()));
+    }
+    if (!form.is_absent()) return key_bytes(record).starts_with(data::definition_key_prefix);
+    const auto& deletes = state_of(record).last_deletes;
+    const auto last = deletes.find(record.partition);
+    return last != deletes.end() && last->second.offset + 1 == record.offset &&
+           last->second.key == key_bytes(record);
+}
+
+bool record_table::is_premature(const weir_record& record) {
+    if (options_.schema || state_of(record).has_complete_row) return false;
+    const auto shape = shape_of(record);
+    return shape.kind >= record_kind::removal || !shape.omitted().empty();
+}
+
+bool record_table::accepts(const weir_record& record) {
+    // A record without a row must not decide the topic's columns.
+    const auto columns = shape_of(record).has_row()
+                             ? columns_for(record)
+                             : std::make_shared<file_columns>(wanted_layout({}, nullptr));
+    auto scratch = empty_batch(*columns);
+    const auto count = unfit_count_;
+    const auto outcome = append(record, *columns, scratch);
+    unfit_count_ = count;
+    return outcome != verdict::bad;
+}
+
+table_layout record_table::wanted_layout(const record_shape& shape, const table_layout* known) {
+    table_layout out;
+    const bool is_typed = shape.has_row() ? shape.schema != nullptr && shape.schema->field_count > 0
+                          : known != nullptr ? !known->has(origin::value)
+                                             : shape.kind == record_kind::rowless;
+    if (!is_typed) {
+        out.add_fields(options_.fields, nullptr);
+        if (options_.fields.empty())
+            out.add_record_columns({origin::topic, origin::partition, origin::offset,
+                                    origin::timestamp, origin::key, origin::value});
+        return out;
+    }
+    if (shape.has_row()) {
+        auto row = describe_row(*shape.schema, options_.numeric);
+        for (const auto& name : row.unlimited_numerics) {
+            if (options_.numeric.kind != column_kind::string) break;
+            warn("numeric " + name,
+                 "column " + base::json::quoted(name) +
+                     " is a numeric without a precision of up to 38 digits, and is written as a "
+                     "string; to change that, set numeric to \"double\" or \"decimal(P,S)\"");
+        }
+        out.add_fields(options_.fields, &row.fields.is);
+        for (auto& each : row.fields.is.children) {
+            if (options_.fields.empty()) out.add(std::move(each), origin::member);
+        }
+    }
+    if (shape.kind != record_kind::row)
+        out.add_record_columns({origin::operation, origin::key, origin::partition, origin::offset,
+                                origin::timestamp, origin::unchanged});
+    if (!shape.omitted().empty()) out.add_record_columns({origin::unchanged});
+    return out;
+}
+
+record_table::columns_pointer record_table::columns_for(const weir_record& record) {
+    if (fixed_columns_) return fixed_columns_;
+    const auto shape = shape_of(record);
+    auto& topic = state_of(record);
+    auto& shared = options_.separates_topics ? topic.columns : topics_[""].columns;
+    const bool is_first_row = !topic.has_complete_row && !is_premature(record);
+    topic.has_complete_row |= is_first_row;
+    const bool reorders = is_first_row && options_.separates_topics;
+    if (shared && !reorders && plan_for(shape, *shared).fits) return shared;
+    auto layout = wanted_layout(shape, shared ? &shared->layout : nullptr);
+    const bool is_guess = shared && reorders && !shared->layout.has_members();
+    if (shared && !is_guess && shared->layout.columns.size() <= carried_columns_max) {
+        auto earlier = shared->layout;
+        // The first complete row has the columns in their true order.
+        if (!is_first_row) std::swap(layout, earlier);
+        layout.add_all(earlier);
+    }
+    return shared = std::make_shared<file_columns>(std::move(layout));
+}
+
+record_table::row_plan& record_table::plan_for(const record_shape& shape, file_columns& columns) {
+    const auto [place, is_added] = columns.plans.try_emplace(shape);
+    auto& plan = place->second;
+    if (!is_added) return plan;
+    const auto& layout = columns.layout;
+    if (!options_.schema) {
+        auto needed = layout;
+        needed.add_all(wanted_layout(shape, &layout));
+        plan.fits = needed == layout;
+    }
+    plan.columns = &columns;
+    if (plan.fits) plan_columns(shape, columns, plan);
+    const auto lacks = [&](std::string_view name) {
+        return std::ranges::find(layout.columns, name, &column::name) == layout.columns.end();
+    };
+    if (!options_.schema || layout.has(origin::value)) return plan;
+    const bool is_delete = shape.kind == record_kind::removal || shape.kind == record_kind::rowless;
+    if (is_delete && !layout.has(origin::operation))
+        plan.refusal = "a delete or truncate would look like a row; add \"_op text\" to schema";
+    if (shape.kind == record_kind::text && layout.has_members() && lacks("message"))
+        plan.refusal = "the value is not a JSON object, and schema has no column message or _value";
+    for (const auto name : plan.omitted) {
+        if (plan.lists_unchanged || lacks(name)) continue;
+        plan.refusal = "the change lacks the unchanged large value of " + base::json::quoted(name) +
+                       "; add \"_unchanged text[]\" to schema, or set REPLICA IDENTITY FULL";
+    }
+    return plan;
+}
+
+void record_table::plan_columns(const record_shape& shape, const file_columns& columns,
+                                row_plan& plan) {
+    value_source row;
+    if (const auto* schema = shape.schema) {
+        row = describe_row(*schema, options_.numeric).fields.source;
+        plan.placeholder = data::toast_placeholder(
+            data::parameter_of(*schema, data::placeholder_hint).value_or(""));
+    }
+    plan.omitted = shape.omitted();
+    plan.lists_unchanged = columns.layout.has(origin::unchanged);
+    std::size_t leaf = 0;
+    for (std::size_t index = 0; index < columns.layout.columns.size(); ++index) {
+        const auto& to = columns.layout.columns[index];
+        const auto from = columns.layout.origins[index];
+        value_source source;
+        const auto member = std::ranges::find(row.children, to.name, &value_source::name);
+        if (from == origin::member && member != row.children.end()) source = *member;
+        if (from == origin::timestamp) source.is = data::encoding::timestamp_ms;
+        plan.entries.push_back(
+            {plan_column(to, from == origin::row ? row : source, leaf), from, index, index});
+        leaf = plan.entries.back().plan.end_leaf;
+    }
+    const auto list = std::ranges::find(plan.entries, origin::unchanged, &row_plan::entry::origin);
+    if (list != plan.entries.end()) std::swap(*list, plan.entries.back());
+}
+
+record_table::verdict record_table::append(const weir_record& record, file_columns& columns,
+                                           column_batch& into) {
+    const auto shape = shape_of(record);
+    auto& plan = plan_for(shape, columns);
+    if (!plan.fits) return verdict::needs_columns;
+    if (shape.schema != nullptr) state_of(record).latest_schema = shape.schema;
+    if (!plan.refusal.empty()) {
+        reason_ = plan.refusal;
+        return verdict::bad;
+    }
+    row_begins_.resize(into.leaves.size());
+    for (std::size_t index = 0; index < into.leaves.size(); ++index)
+        row_begins_[index] = {into.leaves[index].levels.size(), into.leaves[index].values.size()};
+    const auto try_row = [&](const weir_value& row) {
+        if (append_row(record, row, plan, into)) return true;
+        for (std::size_t index = 0; index < into.leaves.size(); ++index) {
+            into.leaves[index].levels.resize(row_begins_[index].first);
+            into.leaves[index].values.resize(row_begins_[index].second);
+        }
+        return false;
+    };
+    const data::arena::scope freed(memory_);
+    const data::row_form form(record.value);
+    // The members of a tombstone's key are a convenience, and may have other types than the row's.
+    if (!(form.is_absent() && try_row(key_object(record))) && !try_row(form.row()))
+        return verdict::bad;
+    ++into.row_count;
+    return verdict::added;
+}
+
+bool record_table::append_row(const weir_record& record, const weir_value& row, row_plan& plan,
+                              column_batch& into) {
+    const data::row_form form(record.value);
+    const bool may_lack_values = (form.is_event() && form.op() != 'r') || form.is_unwrapped();
+    plan.columns->has_rows |= !data::is_null(form.row());
+    unchanged_.clear();
+    for (const auto name : plan.omitted)
+        unchanged_.push_back(data::make_string(name));
+    for (auto& [of, from, index, hint] : plan.entries) {
+        auto value = from == origin::row ? form.row() : data::make_null();
+        if (from < origin::member) value = record_value(record, from, *of.to);
+        const auto* member = from == origin::member && row.kind == WEIR_MAP
+                                 ? find_member(row, of.to->name, hint)
+                                 : nullptr;
+        if (member != nullptr) {
+            plan.columns->was_found[index] = 1;
+            value = *member;
+        }
+        if (member != nullptr && may_lack_values && plan.placeholder.matches(value)) {
+            if (!plan.lists_unchanged && of.to->kind != column_kind::string) {
+                reason_ = "the change lacks the unchanged large value of " +
+                          base::json::quoted(of.to->name) + "; set REPLICA IDENTITY FULL";
+                return false;
+            }
+            unchanged_.push_back(data::make_string(of.to->name));
+            if (plan.lists_unchanged) value = data::make_null();
+        }
+        const auto fit = shredder_.append(of, value, into);
+        if (fit != value_fit::exact && !accepts_unfit(record, *of.to, fit)) return false;
+    }
+    return true;
+}
+
+weir_value record_table::record_value(const weir_record& record, column_origin from,
+                                      const column& to) {
+    const data::row_form form(record.value);
+    switch (from) {
+        case origin::topic:
+            return data::make_string(data::view(record.topic));
+        case origin::partition:
+            return data::make_integer(WEIR_INT64, record.partition);
+        case origin::offset:
+            return data::make_integer(WEIR_INT64, record.offset);
+        case origin::timestamp:
+            return record.timestamp_ms < 0 ? data::make_null()
+                                           : data::make_integer(WEIR_INT64, record.timestamp_ms);
+        case origin::operation: {
+            const char letter = form.is_absent() ? 'd' : form.op();
+            return letter == 0 ? data::make_null() : data::make_string(memory_.copy({&letter, 1}));
+        }
+        case origin::unchanged:
+            return unchanged_.empty() ? data::make_null() : data::make_array(unchanged_);
+        default:
+            break;
+    }
+    auto bytes = from == origin::key ? record.key : form.bytes();
+    if (data::is_null(bytes) || to.kind == column_kind::binary) return bytes;
+    if (from == origin::value && !form.is_text() && data::text(bytes).starts_with('\0'))
+        return form.is_event() ? form.event() : form.row();  // Avro
+    // A number or a time is read from the text.
+    if (to.kind != column_kind::string && to.kind != column_kind::json) bytes.kind = WEIR_STRING;
+    return bytes;
+}
+
+// The scalar members of a key that is a JSON object, also beside a schema.
+weir_value record_table::key_object(const weir_record& record) {
+    std::vector<json_field> fields;
+    if (!read_json_object(key_bytes(record), fields)) return data::make_null();
+    if (fields.size() == 2 && fields[0].name == "schema" && fields[1].name == "payload") {
+        const auto payload = fields[1].value;
+        if (!read_json_object(payload, fields)) return data::make_null();
+    }
+    std::erase_if(fields, [](const json_field& each) {
+        return each.value.starts_with('{') || each.value.starts_with('[') || each.value == "null";
+    });
+    const auto pairs = memory_.take_array<weir_value>(2 * fields.size());
+    for (std::size_t index = 0; index < fields.size(); ++index) {
+        const auto json = fields[index].value;
+        std::string text;
+        append_json_text(text, json);
+        const bool is_number = json.starts_with('-') || base::is_digit(json.front());
+        pairs[2 * index] = data::make_string(memory_.copy(fields[index].name));
+        pairs[2 * index + 1] =
+            data::make_text(is_number ? WEIR_JSON : WEIR_STRING, memory_.copy(text));
+    }
+    return data::make_map(pairs);
+}
+
+bool record_table::accepts_unfit(const weir_record& record, const column& to, value_fit fit) {
+    const auto subject = "column " + base::json::quoted(to.name) + " (" + type_name(to) + ")";
+    const auto why = std::string(shredder_.why());
+    const auto is_key = [&] {
+        const auto key = key_object(record);
+        return key.kind == WEIR_MAP && data::find_field(key, to.name) != nullptr;
+    };
+    if (fit == value_fit::invalid || options_.rejects_unfit || is_key()) {
+        reason_ = "the value for " + subject + " " + why;
+        return false;
+    }
+    ++unfit_count_;
+    warn("unfit " + to.name,
+         "a value for " + subject + " " + why + ", so " +
+             (fit == value_fit::absent ? "null" : "the nearest value") + " is written, first at " +
+             std::string(data::view(record.topic)) + "-" + std::to_string(record.partition) + "@" +
+             std::to_string(record.offset) + "; unfit = \"reject\" makes such records bad");
+    return true;
+}
+
+void record_table::note_missing_members() {
+    if (!fixed_columns_ || !fixed_columns_->has_rows) return;
+    const auto& layout = fixed_columns_->layout;
+    for (std::size_t index = 0; index < layout.columns.size(); ++index) {
+        if (layout.origins[index] != origin::member || fixed_columns_->was_found[index] != 0)
+            continue;
+        const auto& name = layout.columns[index].name;
+        warn("missing " + name, "no record has had the member " + base::json::quoted(name) +
+                                    " of schema, so its column is null; names are case-sensitive");
+    }
+}
+
+void record_table::warn(const std::string& subject, std::string text) {
+    if (warned_.size() < warnings_max && warned_.insert(subject).second)
+        warnings_.push_back(std::move(text));
+}
+
+}  // namespace weir::connect::files

@@ -1,0 +1,56 @@
+// value_converter: converts a JSON value to that of a column without children. It never guesses:
+// a number becomes a time only if its source has a unit. Pure.
+#pragma once
+
+#include <optional>
+
+#include "connect/files/table/typed_field.hpp"
+
+namespace weir::connect::files {
+
+enum class value_fit : std::uint8_t {
+    exact,
+    nearest,  // another value was appended
+    absent,   // the nearest value is null; nothing was appended
+    invalid,  // nothing was appended
+};
+
+class value_converter {
+  public:
+    // Appends the value, which is not null, as leaf_values::values has it.
+    value_fit append(const weir_value& value, const value_source& from, const column& to,
+                     std::string& out);
+    // After another result than `exact`, as in "the value is infinite".
+    std::string_view why() const { return why_; }
+
+  private:
+    value_fit append_boolean(const weir_value& value, std::string& out);
+    template <class Integer>
+    value_fit append_integer(const weir_value& value, const value_source& from, std::string& out);
+    template <class Real>
+    value_fit append_real(const weir_value& value, const value_source& from, std::string& out);
+    value_fit append_decimal(const weir_value& value, const value_source& from, const column& to,
+                             std::string& out);
+    value_fit append_moment(const weir_value& value, const value_source& from, const column& to,
+                            std::string& out);
+    value_fit append_string(const weir_value& value, const value_source& from, const column& to,
+                            std::string& out);
+    value_fit append_binary(const weir_value& value, const value_source& from, std::string& out);
+
+    // The results view the value or `scratch_`.
+    std::optional<std::string_view> number_text(const weir_value& value, const value_source& from);
+    std::optional<std::string_view> bytes_of(const weir_value& value, data::encoding is);
+    std::optional<std::string_view> postgres_text(const weir_value& value,
+                                                  const value_source& from);
+    std::optional<std::string_view> time_text(const weir_value& value, data::encoding is);
+
+    value_fit fail(std::string_view why) {
+        why_ = why;
+        return value_fit::invalid;
+    }
+
+    std::string scratch_;
+    std::string_view why_;
+};
+
+}  // namespace weir::connect::files

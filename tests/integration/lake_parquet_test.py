@@ -1,0 +1,359 @@
+"""Goal: Parquet files have the columns, values and statistics of what was captured or logged.
+Method: pyarrow and DuckDB read the files, and Postgres is the referee."""
+import datetime
+import decimal
+import glob
+import json
+import math
+import os
+import shutil
+import subprocess
+
+from lake_python import peer
+
+# isort: split
+import duckdb
+import pyarrow.parquet
+
+from node import WEIR
+from postgres_capture import component
+from sync_pair import LARGE, Sync, full_scenario, main, scenario
+
+# A column, two values as SQL, and its type in Arrow.
+TYPES = [
+    ("boolean", "true", "false", "bool"),
+    ("smallint", "-32768", "1", "int32"),
+    ("bigint", "9223372036854775807", "-1", "int64"),
+    ("real", "0.1", "'-Infinity'", "float"),
+    ("float8", "5e-324", "-1.5", "double"),
+    ("numeric(9,2)", "-9999999.99", "0.5", "decimal128(9, 2)"),
+    ("numeric(18,0)", "999999999999999999", "-1", "decimal128(18, 0)"),
+    ("numeric(21,4)", "-1.5", "99999999999999999.9999", "decimal128(21, 4)"),
+    ("numeric(38,10)", "-" + "9" * 28 + "." + "9" * 10, "1e-10", "decimal128(38, 10)"),
+    ("numeric(3,-2)", "12300", "-100", "decimal128(5, 0)"),
+    ("price", "1.25", "-2", "decimal128(6, 2)"),
+    ("date", "'0001-01-01'", "'2026-01-31'", "date32[day]"),
+    ("timestamp", "'1969-12-31 23:59:59.999999'", "'2026-01-31'", "timestamp[us]"),
+    ("timestamp(3)", "'1900-01-01 00:00:00.5'", "'2026-01-31'", "timestamp[us]"),
+    ("timestamptz", "'2026-01-31 10:00:00.000001+05:30'", "'1970-01-01Z'", "timestamp[us, tz=UTC]"),
+    ("bytea", r"'\x00ff80'", "''", "binary"),
+    ("text", "'é\"\n'", "''", "string"),
+    ("int[]", "'{1,NULL,3}'", "'{}'", "list<element: int32>"),
+    ("text[]", """'{"a,b","NULL",NULL,"\\""}'""", "'{\"\"}'", "list<element: string>"),
+    ("numeric(5,1)[]", "'{1.5,-2}'", "'{NULL}'", "list<element: decimal128(5, 1)>"),
+    ("date[]", "'{2026-01-31}'", "'{}'", "list<element: date32[day]>"),
+]
+TEXTS = [
+    ("numeric", "1.25", "-1e40"),
+    ("numeric(50,2)", "1.25", "-1e40"),
+    ("jsonb", """'{"a": [1, null]}'""", """'"x"'"""),
+    ("uuid", "'a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11'", "NULL"),
+    ("time", "'13:51:30.5'", "'00:00'"),
+    ("interval", "'-100 hours 3 seconds'", "'0'"),
+    ("mood", "'sad'", "'glad'"),
+    ("inet", "'10.0.0.1/8'", "'::1'"),
+]
+
+
+class Files(Sync):
+    """The sink `lake` writes to a directory."""
+    has_one_server = True
+
+    def files(self, options, topics="shop.*"):
+        return component("sink", "lake", {
+            "from": [topics], "path": "{directory}/out/{topic}/{partition}-{offset:6}.parquet",
+            "roll.idle": "200ms", **options}, "file")
+
+    def capture(self, source=None, sink=None, more="", topics="shop.*"):
+        self.weir.write(component("source", "shop", {
+            "dsn": self.source.dsn, "slot.name": self.name, **(source or {})
+        }) + more + self.files(sink or {}, topics))
+        self.weir.start()
+
+    def logs(self, options):
+        self.weir.write("")
+        self.weir.start()
+        with self.client() as client:
+            client.create_topics({"events": 1})
+        self.reload(self.files(options, "events"))
+
+    def paths(self, topic):
+        return sorted(glob.glob(self.weir.path(f"out/{topic}/*.parquet")))
+
+    def tables(self, topic, count):
+        def are_there():
+            self.check_running()
+            return sum(pyarrow.parquet.read_metadata(each).num_rows
+                       for each in self.paths(topic)) >= count
+        self.until(are_there, f"{count} rows of {topic}")
+        return [pyarrow.parquet.read_table(each) for each in self.paths(topic)]
+
+    def rows(self, topic, count):
+        rows = [row for table in self.tables(topic, count) for row in table.to_pylist()]
+        assert len(rows) == count, rows
+        return rows
+
+    def duck(self, topic, query):
+        """`files` stands for the topic's files."""
+        files = self.weir.path(f"out/{topic}/*.parquet")
+        connection = duckdb.connect(config={"autoinstall_known_extensions": False})
+        return connection.sql(query.replace("files", f"'{files}'")).fetchall()
+
+    def has_state(self, topic, columns, query):
+        """Waits until the latest changes in the files are the rows of the query."""
+        latest = (f"select {columns} from files qualify row_number() over "
+                  "(partition by _key order by _offset desc) = 1 and _op <> 'd' order by 1")
+        self.until(lambda: self.paths(topic) and self.duck(topic, latest) == self.source(query),
+                   f"the rows of {query}")
+
+
+def create_types(files):
+    columns = TYPES + TEXTS
+    files.source("create domain price as numeric(6,2); create type mood as enum ('sad', 'glad');"
+                 "create table t(id int primary key, "
+                 + ", ".join(f"c{at} {each[0]}" for at, each in enumerate(columns)) + ")")
+
+    def insert(first):
+        files.source("insert into t values " + ", ".join(
+            f"({first + row}, " + ", ".join((*each[1:3], "NULL")[row] for each in columns) + ")"
+            for row in range(3)))
+    return insert
+
+
+def check_statistics(path):
+    file = pyarrow.parquet.ParquetFile(path)
+    for group in range(file.num_row_groups):
+        table = file.read_row_group(group)
+        for at in range(file.metadata.num_columns):
+            chunk = file.metadata.row_group(group).column(at)
+            if chunk.path_in_schema not in table.column_names:
+                continue
+            column = table[chunk.path_in_schema]
+            values = [each for each in column.to_pylist() if each is not None]
+            assert chunk.statistics.null_count == column.null_count, chunk
+            values = [each for each in values if not (isinstance(each, float) and math.isnan(each))]
+            if values:
+                assert (chunk.statistics.min, chunk.statistics.max) == (min(values), max(values))
+
+
+def check_types(files, source):
+    insert = create_types(files)
+    insert(1)
+    files.capture(source)
+    files.rows("shop.public.t", 3)
+    insert(4)
+    rows = files.rows("shop.public.t", 6)
+    names = [f"c{at}" for at in range(len(TYPES + TEXTS))]
+    for table in files.tables("shop.public.t", 6):
+        assert "c0" in table.column_names, table.to_pylist()[0]
+        assert [str(table.schema.field(each).type) for each in names] == [
+            each[3] for each in TYPES] + ["string"] * len(TEXTS), table.schema
+    casts = {"real": "::float8", "inet": ""} | {each[0]: "::text" for each in TEXTS[:-1]}
+    wanted = files.source("select " + ", ".join(
+        name + casts.get(each[0], "") for name, each in zip(names, TYPES + TEXTS, strict=True))
+        + " from t order by id")
+    for row, values in zip(sorted(rows, key=lambda each: each["id"]), wanted, strict=True):
+        for name, value in zip(names, values, strict=True):
+            assert row[name] == (bytes(value) if isinstance(value, memoryview) else value), (
+                name, row[name], value)
+    assert [each["_op"] for each in rows] == list("rrrccc")
+    for path in files.paths("shop.public.t"):
+        check_statistics(path)
+    assert files.duck("shop.public.t", "select count(*) from files where c8 < -1") == [(2,)]
+    assert 'column "c21" is a numeric without a precision' in files.weir.log()
+
+
+@scenario
+def types_of_debezium(files):
+    check_types(files, {})
+
+
+@scenario
+def types_of_exact(files):
+    check_types(files, {"format": "exact"})
+
+
+@full_scenario
+def types_of_other_modes(files):
+    check_types(files, {"decimal.handling.mode": "string", "time.precision.mode": "isostring",
+                        "binary.handling.mode": "hex", "interval.handling.mode": "string"})
+
+
+@full_scenario
+def types_with_schemas(files):
+    check_types(files, {"converter": "json_schema"})
+
+
+@scenario
+def values_that_do_not_fit(files):
+    files.source("""create table t(id int primary key, d date, ts timestamptz, n numeric(5,2),
+        a int[], free numeric); insert into t values (1, 'infinity', '-infinity', 'NaN',
+        '{{1,2},{3,4}}', 1.005), (2, null, null, null, '[0:0]={5}', null);
+        create table keyed(d date primary key); insert into keyed values ('infinity')""")
+    files.capture({"format": "exact"}, {"numeric": "decimal(6,2)", "tolerance": "all"})
+    first, second = files.rows("shop.public.t", 2)
+    assert [first[each] for each in ("d", "ts", "n", "a", "free")] == [
+        datetime.date(9999, 12, 31), datetime.datetime(1, 1, 1, tzinfo=datetime.UTC), None,
+        [1, 2, 3, 4], decimal.Decimal("1.01")], first
+    assert second["a"] == [5]
+    files.until(lambda: files.weir.metric("weir_file_sink_unfit_values_total") == 6, "the count")
+    assert files.weir.log().count('column "a"') == 1
+    assert not files.paths("shop.public.keyed")
+    files.reload(files.components().split("[sink")[0] + files.files({"unfit": "reject"}))
+    files.source("insert into t (id, d) values (3, 'infinity')")
+    files.until(lambda: "is infinite" in files.weir.page("/health"), "a bad record")
+
+
+@scenario
+def dimensions_in_debezium_events(files):
+    files.source("create table t(id int primary key, a numeric(3,1)[]);"
+                 "insert into t values (1, '{{1.5},{2}}'), (2, '{3}')")
+    files.capture()
+    assert [row["a"] for row in files.rows("shop.public.t", 2)] == [[1.5, 2], [3]]
+    assert len(files.paths("shop.public.t")) == 1
+
+
+@scenario
+def changes_and_views(files):
+    files.source(LARGE + """create table t(id int primary key, day date not null, body text);
+        insert into t values (1, '2026-01-01', large(1)), (2, '2026-01-02', 'b'),
+        (3, '2026-01-02', 'c')""")
+    view = ("[transform.days]\nto = 'shop.days'\n"
+            "sql = 'select day, count(*) as n from \"shop.public.t\" group by day'\n")
+    files.capture({"format": "exact"}, more=view)
+    files.rows("shop.public.t", 3)
+    files.rows("shop.days", 2)
+    files.weir.stop()
+    # The new task begins with records that lack columns.
+    files.source("""update t set day = '2026-01-02' where id = 1; delete from t where id = 2;
+        insert into t values (4, '2026-01-03', 'd')""")
+    files.weir.start()
+    files.has_state("shop.public.t", "id, day", "select id, day from t order by 1")
+    files.has_state("shop.days", "day, n", "select day, count(*) from t group by 1 order by 1")
+    assert [(row["_op"], row["id"], row["_unchanged"]) for row in files.rows("shop.public.t", 6)][
+        3:] == [("u", 1, ["body"]), ("d", 2, None), ("c", 4, None)]
+    assert files.duck("shop.days", "select day from files where _op = 'd'") == [
+        (datetime.date(2026, 1, 1),)]
+    assert len({table.schema for table in files.tables("shop.public.t", 6)}) == 1
+    files.source("""insert into t values (5, '2026-01-03'); alter table t add extra int;
+        insert into t values (6, '2026-01-03', 'f', 7); truncate t""")
+    *_, before, after = files.tables("shop.public.t", 9)
+    assert after.column_names == [*before.column_names, "extra"]
+    assert after["_op"].to_pylist() == ["c", "t"]
+
+
+@scenario
+def plain_json(files):
+    schema = ('seq bigint, ts timestamp with time zone, "a b" text, context jsonb, tags text[], '
+              "price numeric(5,2), absnet text, _offset bigint, _key text")
+    files.logs({"schema": schema, "dlq": "dead", "compression": "snappy"})
+    files.produce(
+        ("k", {"seq": 1, "ts": "2026-01-31T10:00:00.1234567+0100", "a b": 5, "context": "x",
+               "tags": ["a", None], "price": 1e2, "other": 1}),
+        {"seq": "2", "ts": "2026-01-31 09:00", "context": {"a": [1]}, "tags": [], "price": "-.5"},
+        {"seq": 1.5}, {"seq": 2**63}, {"ts": 1769850000}, {"ts": "2026-02-30T00:00:00Z"},
+        {"tags": "a"}, {"tags": ["a"], "price": 1000}, '{"seq": ', {"seq": None})
+    at = datetime.datetime(2026, 1, 31, 9, tzinfo=datetime.UTC)
+    assert [tuple(row.values()) for row in files.rows("events", 3)] == [
+        (1, at.replace(microsecond=123457), "5", '"x"', ["a", None], 100, None, 0, "k"),
+        (2, at, None, '{"a":[1]}', [], decimal.Decimal("-0.5"), None, 1, None),
+        (None,) * 7 + (9, None)]
+    assert len(files.records("dead", 7)) == 7
+    files.until(lambda: 'no record has had the member "absnet"' in files.weir.log(), "a warning")
+    chunk = pyarrow.parquet.read_metadata(files.paths("events")[0]).row_group(0).column(0)
+    assert chunk.compression == "SNAPPY"
+    files.reload(files.files({}, "events"))
+    files.produce(("k", None), "line", {"a": 1}, timestamp=1769850000000)
+    assert [tuple(row.values()) for row in files.rows("events", 6)[3:]] == [
+        ("events", 0, 10, at, "k", None), ("events", 0, 11, at, None, "line"),
+        ("events", 0, 12, at, None, '{"a": 1}')]
+
+
+@scenario
+def nested_schemas(files):
+    def struct(**fields):
+        return {"type": "struct", "optional": True,
+                "fields": [{"field": name, **each} for name, each in fields.items()]}
+    number, text = {"type": "int32", "optional": True}, {"type": "string"}
+    day = {**number, "name": "org.apache.kafka.connect.data.Date"}
+    fields = {"owner": struct(name=text, born=day, scores={"type": "array", "items": number}),
+              "grid": {"type": "array", "items": {"type": "array", "items": number}},
+              "by_name": {"type": "map", "keys": text, "values": struct(n=number)},
+              "by_number": {"type": "map", "keys": number, "values": text}}
+    full = {"owner": {"name": "a", "born": 1, "scores": [1, None]}, "grid": [[1, 2], [], [3]],
+            "by_name": {"x": {"n": 1}, "y": None}, "by_number": [[1, "one"]]}
+    empty = {"owner": None, "grid": [], "by_name": {}, "by_number": []}
+    files.logs({})
+    files.produce(*({"schema": struct(**fields), "payload": each} for each in (full, empty)),
+                  {"schema": struct(owner=struct(age=number)), "payload": {"owner": {"age": 3}}},
+                  {"schema": struct(**fields), "payload": empty})
+    first, second = files.tables("events", 4)
+    assert first.to_pylist() == [
+        {**full, "owner": {**full["owner"], "born": datetime.date(1970, 1, 2)},
+         "by_name": [("x", {"n": 1}), ("y", None)], "by_number": [(1, "one")]},
+        {**empty, "by_name": []}]
+    assert second["owner"].to_pylist() == [
+        {"name": None, "born": None, "scores": None, "age": 3}, None]
+
+
+@scenario
+def row_groups_under_little_memory(files):
+    files.logs({"schema": "n bigint, tags text[], x float8", "memory": "1MiB", "roll.idle": "1h",
+                "roll.records": 4000, "path": "{directory}/out/{key}/{partition}-{offset}.parquet"})
+    rows = [{"n": n, "tags": [str(n)] * (n % 7), "x": "NaN" if n % 5 else n} for n in range(40_000)]
+    files.produce(*((f"k{row['n'] % 10}", row) for row in rows))
+    for key in range(10):
+        found = files.rows(f"k{key}", 4000)
+        assert [(row["n"], row["tags"]) for row in found] == [
+            (row["n"], row["tags"]) for row in rows[key::10]]
+        assert pyarrow.parquet.read_metadata(files.paths(f"k{key}")[0]).num_row_groups in (2, 3)
+    check_statistics(files.paths("k0")[0])
+
+
+@scenario
+def check_explains(files):
+    for options, code, text in (
+            ({"schema": "a bigitn"}, 2, "did you mean bigint?"),
+            ({"schema": "a numeric"}, 0, 'column "a" is a numeric without a precision'),
+            ({"numeric": "decimal(39,2)"}, 2, "must be string, double, or"),
+            ({"path": "out.parquet"}, 2, "cannot append to a Parquet file"),
+            ({"path": "out.jsonl", "schema": "a int"}, 2, "is only for Parquet")):
+        found = files.check(files.files(options))
+        assert found[0] == code and text in found[1], found
+    files.check(files.files({}))
+    copy = files.weir.path("bin")
+    shutil.copytree(os.path.dirname(WEIR), copy, symlinks=True,
+                    ignore=shutil.ignore_patterns("lib*.so*", "connector_check", "embedded"))
+    done = subprocess.run([f"{copy}/weir", "check", files.weir.file], capture_output=True,
+                          text=True, check=False)
+    assert done.returncode == 2 and "run tests/setup.sh --with lake &&" in done.stdout + done.stderr
+
+
+SPARK = """
+import json, sys
+from pyspark.sql import SparkSession
+spark = (SparkSession.builder.master("local[1]").config("spark.ui.enabled", "false")
+         .config("spark.driver.bindAddress", "127.0.0.1").config("spark.driver.host", "127.0.0.1")
+         .config("spark.sql.session.timeZone", "UTC").getOrCreate())
+table = spark.read.parquet(sys.argv[1])
+print(json.dumps([dict(table.dtypes), table.where("c8 < -1").toJSON().collect(), table.count()]))
+"""
+
+
+@full_scenario
+def spark_reads_them(files):
+    python = peer("lake.sh", "--spark")
+    create_types(files)(1)
+    files.capture({"format": "exact"})
+    files.rows("shop.public.t", 3)
+    done = subprocess.run([python, "-c", SPARK, files.weir.path("out/shop.public.t")], text=True,
+                          stdout=subprocess.PIPE, check=True, cwd=files.weir.directory,
+                          env={**os.environ, "SPARK_LOCAL_IP": "127.0.0.1"})
+    types, (row,), count = json.loads(done.stdout.splitlines()[-1])
+    assert [types[each] for each in ("c8", "c12", "c14", "c19")] == [
+        "decimal(38,10)", "timestamp_ntz", "timestamp", "array<decimal(5,1)>"], types
+    row = json.loads(row, parse_float=str)
+    assert (row["c7"], row["c11"], row["c17"], count) == ("-1.5000", "0001-01-01", [1, None, 3], 3)
+
+
+main(Files)
