@@ -224,7 +224,7 @@ std::optional<day_and_time> parse_iso_moment(std::string_view text) {
     const bool has_time = from.rest() != " BC" && (from.take('T') || from.take(' '));
     if (has_time && !read_iso_time(from, out.local_us)) return std::nullopt;
     if (!read_iso_offset(from, out.offset_s) || !read_era(from, year)) return std::nullopt;
-    if (!is_date(year, month, day)) return std::nullopt;
+    if (day > 28 && !is_date(year, month, day)) return std::nullopt;
     out.days = days_of_date(year, month, day);
     return out;
 }

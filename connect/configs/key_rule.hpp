@@ -21,6 +21,7 @@ enum class value_form : std::uint8_t {
     verbatim,  // may be empty or blank
     milliseconds,
     seconds,
+    rotation,     // milliseconds; the shorter of the rotate.* keys applies
     input_file,   // a name, which becomes a pattern that matches only itself
     output_file,  // a name without placeholders
     no_template,  // braces are literal

@@ -20,6 +20,8 @@ std::string value_of(table_draft& draft, std::string_view key) {
 std::string literal_of(table_draft& draft, std::string_view key) {
     if (value_of(draft, key).find_first_of("{}%") != std::string::npos)
         draft.error(key, "must not contain {, } or %; weir.path has placeholders");
+    if (key != "directory.delim" && matches_any("/*|*/|*//*", value_of(draft, key)))
+        draft.error(key, "must not begin or end with a slash, or have two in a row");
     const auto* given = draft.find(key);
     return std::string(given != nullptr ? given->value : draft.effective(key));
 }
@@ -126,8 +128,10 @@ std::string confluent_object_names(table_draft& draft) {
     out += "{topic}" + plus + "{partition}" + plus;
     out += width == "0" ? "{offset}" : "{offset:" + width + "}";
     const auto format = value_of(draft, "format.class");
-    if (format.ends_with("ParquetFormat"))
-        return out + extension_of(base::lower(value_of(draft, "parquet.codec"))) + ".parquet";
+    if (format.ends_with("ParquetFormat")) {
+        const auto codec = base::lower(value_of(draft, "parquet.codec"));
+        return out + (codec == "zstd" ? ".zstd" : extension_of(codec)) + ".parquet";
+    }
     out +=
         format.ends_with("JsonFormat") ? ".json" : literal_of(draft, "format.bytearray.extension");
     return out + extension_of(base::lower(value_of(draft, "s3.compression.type")));

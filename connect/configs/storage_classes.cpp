@@ -68,11 +68,11 @@ constexpr key_rule confluent_s3[] = {
     // Connect counts flush.size over all directories of a partition, which also ends the old ones.
     fix("roll.idle", "10m").when("partitioner.class=*timebased*|*hourly*|*daily*"),
     copy("rotate.interval.ms", "roll.every")
-        .as(value_form::milliseconds)
+        .as(value_form::rotation)
         .unless("-1|0")
 
         .noting("is the age of a file by the clock, not the distance of its records' timestamps"),
-    copy("rotate.schedule.interval.ms", "roll.every").as(value_form::milliseconds).unless("-1|0"),
+    copy("rotate.schedule.interval.ms", "roll.every").as(value_form::rotation).unless("-1|0"),
     copy("timezone", "timezone"),
     ignore("locale", "dates in names have only digits").unless("*"),
     ignore("schema.compatibility", "a new field begins a new Parquet file").unless("none"),

@@ -96,6 +96,16 @@ void set_duration(const key_rule& rule, std::string_view number, table_draft& dr
     draft.set({rule.key, rule.option}, std::string(number).append(unit));
 }
 
+bool has_shorter_rotation(const key_rule& rule, table_draft& draft) {
+    const auto ms_of = [&](std::string_view key) {
+        const auto text = draft.resolve(key, draft.effective(key)).value_or("");
+        return config::parse_integer(text).value_or(0);
+    };
+    return std::ranges::any_of(
+        std::array{"rotate.interval.ms", "rotate.schedule.interval.ms"},
+        [&](auto key) { return ms_of(key) > 0 && ms_of(key) < ms_of(rule.key); });
+}
+
 // Java's escapes are nearly those of JSON.
 std::string unescaped(std::string_view text) {
     std::string out;
@@ -119,6 +129,8 @@ void set_in_form(const key_rule& rule, std::string_view value, table_draft& draf
         case value_form::milliseconds:
         case value_form::seconds:
             return set_duration(rule, value, draft);
+        case value_form::rotation:
+            return has_shorter_rotation(rule, draft) ? void() : set_duration(rule, value, draft);
         case value_form::input_file:
         case value_form::output_file:
             return set_file(rule, value, draft);

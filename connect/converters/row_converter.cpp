@@ -168,6 +168,12 @@ data::value row_converter::convert(const data::topic_record& record, typed_row t
     const auto original = decoder_.decode(record, typed.original, memory);
     if (&typed.transformed == &typed.original) return form_of(original, memory);
     auto decoded = decoder_.decode(record, typed.transformed, memory);
+    // The stored bytes still have what a step has masked.
+    auto changed = record;
+    if (!data::equal(typed.original, typed.transformed)) {
+        changed.value = decoded.value_text(memory);
+        decoded.record = &changed;
+    }
     if (decoded.row == nullptr) return form_of(decoded, memory);
     decoded.schema = decoder_.types_of(*typed.transformed.schema);
     if (!original.has_types_header) return form_of(decoded, memory);

@@ -74,15 +74,17 @@ def names_and_contents(lake):
                               "filename.offset.zero.pad.width": "3",
                               "format.bytearray.separator": "\\t"}),
              joined(VALUE, "\t", after="\t")),
-        "events/year=2026/month=02/day=01/hour=00/events+0+0000000000.snappy.parquet":
+        "events/year=2026/month=02/day=01/hour=00/events+0+0000000000.zstd.parquet":
             (confluent(lake, {"format.class": FORMATS + "parquet.ParquetFormat", "topics.dir": "",
                               "partitioner.class": PARTITIONERS + "HourlyPartitioner",
-                              "timezone": "Europe/Berlin", "locale": "en-US"}), [{"n": 7}] * 3),
+                              "timezone": "Europe/Berlin", "locale": "en-US",
+                              "parquet.codec": "zstd", "rotate.interval.ms": "-1"}),
+             [{"n": 7}] * 3),
         "topics/events/dt=2026-01-31/events+0+0000000000.json":
             (confluent(lake, {"partitioner.class": PARTITIONERS + "TimeBasedPartitioner",
                               "path.format": "'dt'=YYYY-MM-dd", "partition.duration.ms": "3600000",
                               "timestamp.extractor": "Record", "flush.size": "100",
-                              "rotate.schedule.interval.ms": "100", "rotate.interval.ms": "-1"}),
+                              "rotate.schedule.interval.ms": "3600000", "rotate.interval.ms": "100"}),
              joined(line, "\n", after="\n")),
         "events-0-0.gz": (aiven(lake, {**BYTES, "format.output.fields": "key,timestamp,headers"}),
                           joined("aw==,1769902200000,aA==:dg==;", "\n")),
@@ -126,6 +128,7 @@ def refusals(lake):
             (confluent, "timestamp.extractor", "RecordField"),
             (confluent, "s3.credentials.provider.class", "com.example.Vault"),
             (confluent, "topics.dir", "{key}"),
+            (confluent, "topics.dir", "topics/"),
             (aiven, "file.name.template", "{{key}}"),
             (aiven, "format.output.type", "avro")):
         status, text = put(lake, "refused", make(lake, {key: value}))

@@ -17,6 +17,7 @@ import pyarrow.parquet
 
 from node import WEIR
 from postgres_capture import component
+from schema_registry import Registry
 from sync_pair import LARGE, Sync, full_scenario, main, scenario
 
 # A column, two values as SQL, and its type in Arrow.
@@ -240,6 +241,31 @@ def changes_and_views(files):
     *_, before, after = files.tables("shop.public.t", 9)
     assert after.column_names == [*before.column_names, "extra"]
     assert after["_op"].to_pylist() == ["c", "t"]
+
+
+@scenario
+def unchanged_values_and_masks(files):
+    files.source(LARGE + """create table t(id int primary key, n int, body bytea, secret text);
+        insert into t values (1, 0, large(1)::bytea, 'private')""")
+
+    def sink(name, options):
+        path = f"{{directory}}/out/{name}/{{partition}}-{{offset}}.parquet"
+        return files.files({"path": path, "tolerance": "all", **options}, "shop.public.t").replace(
+            "sink.lake", "sink." + name)
+    unwrap = {"type": "ExtractNewRecordState"}
+    mask = {"type": "MaskField$Value", "fields": ["secret"]}
+    files.capture({"converter": "avro"}, more=Registry().table + "".join((
+        sink("unwrapped", {"smt": [unwrap]}), sink("nested", {"fields": ["value"]}),
+        sink("listed", {"schema": "id int, body bytea, _op text"}),
+        sink("masked", {"smt": [unwrap, mask], "schema": "_value bytea"}))))
+    files.rows("listed", 1)
+    files.source("update t set n = 1")
+    row = files.rows("unwrapped", 2)[1]
+    assert (row["body"], row["_unchanged"]) == (None, ["body"])
+    row = files.rows("nested", 2)[1]
+    assert (row["value"]["body"], row["_unchanged"]) == (None, ["body"])
+    files.until(lambda: 'add "_unchanged text[]" to schema' in files.weir.log(), "a bad record")
+    assert json.loads(files.rows("masked", 2)[0]["_value"])["secret"] == ""
 
 
 @scenario

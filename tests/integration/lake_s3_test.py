@@ -18,8 +18,6 @@ from pipeline_process import weir
 from sync_pair import full_scenario, scenario
 from tier import by_tier
 
-PARTS = {"s3.part_size": "5MiB"}
-
 
 def noise(number, size=3000):
     return {"text": base64.b64encode(random.Random(number).randbytes(size)).decode()}
@@ -62,7 +60,8 @@ def formats_and_names(lake):
 
 @scenario
 def large_file_in_parts(lake):
-    lake.start({**PARTS, "roll.idle": "1h", "roll.records": 3000})
+    lake.start({"path": lake.url(f"large/{NAMES}.jsonl"), "s3.part_size": "5MiB",
+                "roll.idle": "1h", "roll.records": 3000})
     lake.add(2000, noise)
     lake.until(lambda: "part" in lake.store.steps, "a part")
     lake.weir.kill()
@@ -70,9 +69,9 @@ def large_file_in_parts(lake):
     at_step(lake, "part", lambda: None, performs=False, skips=1)
     lake.add(1000, noise)
     lake.expect_once()
-    assert lake.store.keys() == ["out/events/0-0.jsonl"]
+    assert lake.store.keys() == ["large/events/0-0.jsonl"]
     assert "abort" in lake.store.steps
-    assert not lake.store.uploads()
+    assert not lake.store.uploads("large/")
 
 
 @scenario
@@ -255,13 +254,48 @@ def offsets_set_back_and_topic_recreated(lake):
 
 
 @scenario
+def bad_record_within_a_finished_file(lake):
+    options = {"path": lake.url(NAMES + ".parquet"), "schema": "n bigint, x int", "roll.records": 4}
+    lake.create_topic()
+    lake.add(8, lambda number: {"x": 1.5 if number == 2 else 1})
+    lake.start(options)
+    lake.problem("is not an integer")
+    lake.weir.stop()
+    assert lake.store.keys()
+    lake.start({**options, "schema": "n bigint, x float8"})
+    lake.expect_once()
+
+
+@scenario
+def stores_with_other_conditions(lake):
+    """Ceph matches an ETag only without quotes, and others complete only without a condition."""
+    def fault(request):
+        headers = request["headers"]
+        if step_of(request) == "complete" and "if-none-match" in headers:
+            return error(400, "NotImplemented")
+        if step_of(request) == "index":
+            conditions.append("if-match" in headers or "if-none-match" in headers)
+        if '"' in headers.get("if-match", ""):
+            return error(412, "PreconditionFailed")
+        if "if-match" in headers:
+            headers["if-match"] = f'"{headers["if-match"]}"'
+        return None
+    conditions = []
+    lake.store.fault = fault
+    lake.start()
+    lake.add(3)
+    lake.expect_once()
+    assert all(conditions) and "not fenced" not in lake.weir.log()
+
+
+@scenario
 def check_tries_the_store(lake):
     store = lake.store
     assert lake.check({"s3.kms_key": "alias/k", "s3.acl": "private"})[0] == 0
     assert not store.steps
     code, text = lake.check({}, "--connect")
     assert code == 0 and "conditional" not in text, text
-    assert (store.keys(hidden=True), store.uploads()) == ([], []), store.uploads()
+    assert not store.keys(hidden=True) and not store.uploads("probe")
     for options, wanted in (({"s3.secret_key": "wrong"}, "SignatureDoesNotMatch"),
                             ({"path": f"s3://nothing/{NAMES}"}, "create the bucket"),
                             ({"path": lake.url("{topic}.jsonl")}, "must contain {partition} and"),

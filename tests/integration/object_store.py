@@ -177,8 +177,10 @@ class Store:
     def read(self, key):
         return self.client.get_object(Bucket=self.bucket, Key=key)["Body"].read()
 
-    def uploads(self):
-        return self.client.list_multipart_uploads(Bucket=self.bucket).get("Uploads", [])
+    def uploads(self, part):
+        """The incomplete ones with this text in their key. MinIO also lists other buckets."""
+        found = self.client.list_multipart_uploads(Bucket=self.bucket).get("Uploads", [])
+        return [each for each in found if part in each["Key"]]
 
     def close(self):
         self.gateway.stop()

@@ -19,6 +19,7 @@ using pq::schema::NodePtr;
 
 // The entries of a leaf that are converted at once.
 constexpr std::size_t chunk_entries = 4096;
+constexpr std::int64_t dictionary_bytes_max = 256 << 10;
 
 NodePtr node_of(const column& of, pq::Repetition::type repetition = pq::Repetition::OPTIONAL) {
     const auto leaf = [&](pq::Type::type type, std::shared_ptr<const LogicalType> logical = nullptr,
@@ -195,6 +196,8 @@ class arrow_writer final : public writer {
         // Arrow's allocator would keep freed memory apart from the program's.
         properties.memory_pool(arrow::system_memory_pool());
         properties.compression(codecs[static_cast<std::size_t>(packing_)]);
+        // Each row group fills a dictionary in vain if a column's values do not repeat.
+        properties.dictionary_pagesize_limit(dictionary_bytes_max);
         if (packing_ == codec::gzip) properties.compression_level(6);
         const auto root = GroupNode::Make("schema", pq::Repetition::REQUIRED, fields);
         file_ = pq::ParquetFileWriter::Open(stream_, std::static_pointer_cast<GroupNode>(root),

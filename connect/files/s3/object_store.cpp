@@ -24,6 +24,10 @@ bool is_success(int status) {
     return status >= 200 && status < 300;
 }
 
+bool is_unsupported(int status, std::string_view code) {
+    return status == 501 || code == "NotImplemented";
+}
+
 // OpenSSL in FIPS mode has no MD5.
 std::string content_md5(std::string_view body) {
     static const bool has_md5 = base::to_hex(base::md5("")).starts_with("d41d8cd9");
@@ -69,8 +73,7 @@ object_store::reply object_store::attempt(const call& what, const std::string& c
         return encoded;
     });
     if (!what.query.empty()) request.to.target += '?' + what.query;
-    if (!what.condition.first.empty() && accepts_conditions_)
-        request.headers.push_back(what.condition);
+    if (!what.condition.first.empty()) request.headers.push_back(what.condition);
     if (!checksum.empty()) request.headers.emplace_back("content-md5", checksum);
     const bool skips_body = !checksum.empty() && what.body->size() > signed_bytes_max;
     sign(request, *login, {options_.login.region, "s3", base::wall_ms(), skips_body});
@@ -92,10 +95,7 @@ object_store::reply object_store::perform(const call& what) {
     for (int attempts = 1;; ++attempts) {
         auto got = attempt(what, checksum);
         const int status = got.status;
-        if (status == 501 && !what.condition.first.empty() && attempts < attempts_max) {
-            accepts_conditions_ = obeys_conditions_ = false;
-            continue;
-        }
+        if (is_unsupported(status, got.code)) return got;
         // The response to HEAD has no code that would tell of an expired token.
         const bool is_expired = status == 400 && (got.code.empty() || got.code.contains("Token"));
         if (is_expired || status == 401 || status == 403 || status == 419) {
@@ -151,15 +151,22 @@ result<std::optional<stored_object>> object_store::head(const std::string& key) 
     return read("HEAD", key);
 }
 
+object_store::call object_store::put_call(const std::string& key, const std::string& etag,
+                                          std::string body) const {
+    call out{.action = "write",
+             .method = "PUT",
+             .key = key,
+             .headers = creation_headers(options_),
+             .body = std::make_shared<const std::string>(std::move(body))};
+    if (!obeys_conditions_) return out;
+    out.condition = {etag.empty() ? "if-none-match" : "if-match", etag.empty() ? "*" : etag};
+    if (!quotes_etags_) std::erase(out.condition.second, '"');
+    return out;
+}
+
 result<std::optional<std::string>> object_store::put_if(const std::string& key,
                                                         const std::string& etag, std::string body) {
-    const call what{
-        .action = "write",
-        .method = "PUT",
-        .key = key,
-        .headers = creation_headers(options_),
-        .body = std::make_shared<const std::string>(std::move(body)),
-        .condition = {etag.empty() ? "if-none-match" : "if-match", etag.empty() ? "*" : etag}};
+    const auto what = put_call(key, etag, std::move(body));
     const auto got = perform(what);
     if (got.status == 412 || got.status == 409 || got.code == "NoSuchKey") return std::nullopt;
     if (!is_success(got.status)) return failed(what, got);
@@ -204,7 +211,8 @@ result<bool> object_store::complete(const upload_name& upload, std::span<const s
     const auto is_ours = [token](const std::optional<stored_object>& found) {
         return found && found->token == token;
     };
-    const auto taken = obeys_conditions_ ? std::nullopt : head(upload.key);
+    const bool is_conditional = obeys_conditions_ && completes_conditionally_;
+    const auto taken = is_conditional ? std::nullopt : head(upload.key);
     if (!taken) return std::unexpected(taken.error());
     if (!*taken) {
         std::string list = "<CompleteMultipartUpload>";
@@ -212,15 +220,18 @@ result<bool> object_store::complete(const upload_name& upload, std::span<const s
             list += "<Part><PartNumber>" + std::to_string(index + 1) + "</PartNumber><ETag>" +
                     xml_escaped(etags[index]) + "</ETag></Part>";
         }
-        const call what{
-            .action = "complete",
-            .method = "POST",
-            .key = upload.key,
-            .query = upload_query(upload),
-            .headers = {{"content-type", "application/xml"}},
-            .body = std::make_shared<const std::string>(list + "</CompleteMultipartUpload>"),
-            .condition = {"if-none-match", "*"}};
+        call what{.action = "complete",
+                  .method = "POST",
+                  .key = upload.key,
+                  .query = upload_query(upload),
+                  .headers = {{"content-type", "application/xml"}},
+                  .body = std::make_shared<const std::string>(list + "</CompleteMultipartUpload>")};
+        if (is_conditional) what.condition = {"if-none-match", "*"};
         const auto got = perform(what);
+        if (is_conditional && is_unsupported(got.status, got.code)) {
+            completes_conditionally_ = false;
+            return complete(upload, etags, token);
+        }
         if (is_success(got.status) && got.body.contains("CompleteMultipartUploadResult"))
             return true;
         const bool is_refused = got.status == 409 || got.status == 412 ||
@@ -246,14 +257,37 @@ result<> object_store::abort(const upload_name& upload) {
     return failed(what, got);
 }
 
+result<bool> object_store::try_conditions(const std::string& key) {
+    // Whether the write has happened. A condition that the store lacks counts as ignored.
+    const auto passes = [&](const std::string& etag) -> result<bool> {
+        const auto what = put_call(key, etag, "Weir tests conditional writes with this object.\n");
+        const auto got = perform(what);
+        if (is_success(got.status) || is_unsupported(got.status, got.code)) return true;
+        if (got.status == 412 || got.status == 409) return false;
+        return failed(what, got);
+    };
+    auto passed = passes("");
+    if (passed && *passed) passed = passes("");
+    if (passed && !*passed) passed = passes('"' + std::string(32, '0') + '"');
+    if (!passed || *passed) return passed ? false : passed;
+    // Some versions of Ceph match an ETag only without its quotes.
+    for (std::string refused;;) {
+        const auto found = head(key);
+        if (!found) return std::unexpected(found.error());
+        if (!*found) return retry_for(url_of(key) + " was deleted while it was in use");
+        // Otherwise another task has written the object in between.
+        if (std::exchange(refused, (*found)->etag) == (*found)->etag) return false;
+        for (const bool quotes : {true, false}) {
+            quotes_etags_ = quotes;
+            if (passed = passes((*found)->etag); !passed || *passed) return passed;
+        }
+    }
+}
+
 result<bool> object_store::probe(const std::string& key) {
-    const std::string text = "Weir tests conditional writes with this object.\n";
-    auto written = put_if(key, "", text);
-    if (written && *written) written = put_if(key, "", text);
-    if (written && !*written) written = put_if(key, '"' + std::string(32, '0') + '"', text);
-    if (!written) return std::unexpected(written.error());
-    if (*written) obeys_conditions_ = false;
-    return obeys_conditions_.load();
+    auto obeys = try_conditions(key);
+    if (obeys) obeys_conditions_ = *obeys;
+    return obeys;
 }
 
 }  // namespace weir::connect::files::s3

@@ -51,7 +51,8 @@ class object_store {
                           std::string_view token);
     result<> abort(const upload_name& upload);
 
-    // Writes a small object to learn whether the store obeys the conditions of writes.
+    // Writes a small object to learn whether the store obeys the conditions of writes. If not,
+    // put_if() omits them from then on. No other call may run at the same time.
     result<bool> probe(const std::string& key);
     bool obeys_conditions() const { return obeys_conditions_; }
 
@@ -72,6 +73,8 @@ class object_store {
 
     reply perform(const call& what);
     reply attempt(const call& what, const std::string& checksum);
+    call put_call(const std::string& key, const std::string& etag, std::string body) const;
+    result<bool> try_conditions(const std::string& key);
     std::unexpected<failure> failed(const call& what, const reply& got) const;
     result<std::optional<stored_object>> read(const char* method, const std::string& key);
 
@@ -79,8 +82,10 @@ class object_store {
     request_watch watch_;
     transport transport_;
     credential_chain credentials_;
-    std::atomic<bool> obeys_conditions_ = true;
-    std::atomic<bool> accepts_conditions_ = true;
+    // What probe() has learned.
+    bool obeys_conditions_ = true;
+    bool quotes_etags_ = true;
+    std::atomic<bool> completes_conditionally_ = true;
 };
 
 }  // namespace weir::connect::files::s3

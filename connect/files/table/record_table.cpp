@@ -4,11 +4,10 @@
 
 #include "base/json/escape.hpp"
 #include "base/text/ascii.hpp"
-#include "base/text/utf8.hpp"
+#include "base/text/equal.hpp"
 #include "connect/data/reload_headers.hpp"
 #include "connect/data/row_form.hpp"
 #include "connect/data/schema_parameter.hpp"
-#include "connect/data/toast_placeholder.hpp"
 #include "connect/files/value_text.hpp"
 
 namespace weir::connect::files {
@@ -56,7 +55,9 @@ std::string_view key_bytes(const weir_record& record) {
 
 // Rows nearly always have their members in the same order, so `hint` follows them.
 const weir_value* find_member(const weir_value& row, std::string_view name, std::size_t& hint) {
-    const auto is_at = [&](std::size_t at) { return data::text(row.of.items[2 * at]) == name; };
+    const auto is_at = [&](std::size_t at) {
+        return base::equal_names(data::text(row.of.items[2 * at]), name);
+    };
     if (hint < row.count && is_at(hint)) return &row.of.items[2 * hint + 1];
     for (std::size_t at = row.count; at-- > 0;) {
         if (is_at(at)) return &row.of.items[2 * (hint = at) + 1];
@@ -69,6 +70,7 @@ const weir_value* find_member(const weir_value& row, std::string_view name, std:
 struct record_table::record_shape {
     const weir_schema* schema = nullptr;  // without a row: that of the topic's rows, for the key
     record_kind kind = record_kind::untyped;
+    bool has_placeholder = false;  // in place of an unchanged TOAST value
 
     auto operator<=>(const record_shape&) const = default;
     bool has_row() const { return kind < record_kind::rowless; }
@@ -86,12 +88,10 @@ struct record_table::row_plan {
         std::size_t hint = 0;
     };
     file_columns* columns = nullptr;
-    std::vector<entry> entries;  // `unchanged` is the last one
+    std::vector<entry> entries;
     std::vector<std::string_view> omitted;
-    data::toast_placeholder placeholder;
     std::string refusal;  // why every record of this shape is bad
     bool fits = true;
-    bool lists_unchanged = false;
 };
 
 struct record_table::file_columns {
@@ -133,7 +133,42 @@ record_table::record_shape record_table::shape_of(const weir_record& record) {
     const data::row_form form(record.value);
     record_shape out = {form.row().schema, kind_of(form)};
     if (!out.has_row()) out.schema = state_of(record).latest_schema;
+    if (form.is_event() ? form.op() == 'r' || !out.has_row() : out.kind != record_kind::row)
+        return out;
+    if (std::exchange(placeholder_schema_, out.schema) != out.schema) {
+        const auto text = out.schema == nullptr
+                              ? std::nullopt
+                              : data::parameter_of(*out.schema, data::placeholder_hint);
+        placeholder_ = data::toast_placeholder(text.value_or(""));
+    }
+    const auto members = data::items(form.row());
+    for (std::size_t at = 1; at < members.size() && !out.has_placeholder; at += 2)
+        out.has_placeholder = placeholder_.matches(members[at]);
     return out;
+}
+
+// Returns the row with nulls in their place, and lists them.
+weir_value record_table::without_placeholders(const weir_value& row) {
+    const auto members = memory_.take_array<weir_value>(data::items(row).size());
+    std::ranges::copy(data::items(row), members.begin());
+    for (std::size_t at = 0; at < members.size(); at += 2) {
+        if (!placeholder_.matches(members[at + 1])) continue;
+        unchanged_.push_back(members[at]);
+        members[at + 1] = data::make_null();
+    }
+    return data::make_map(members);
+}
+
+// Whether `schema` would have a null in place of an unchanged value, and not say so.
+bool record_table::hides_unchanged(const table_layout& layout) {
+    if (unchanged_.empty() || layout.has(origin::unchanged) || layout.has(origin::value))
+        return false;
+    return std::ranges::any_of(unchanged_, [&](const weir_value& each) {
+        const auto name = data::text(each);
+        reason_ = "the change lacks the unchanged large value of " + base::json::quoted(name) +
+                  "; add \"_unchanged text[]\" to schema";
+        return std::ranges::find(layout.columns, name, &column::name) != layout.columns.end();
+    });
 }
 
 bool record_table::skips(const weir_record& record) {
@@ -174,7 +209,7 @@ bool record_table::accepts(const weir_record& record) {
 table_layout record_table::wanted_layout(const record_shape& shape, const table_layout* known) {
     table_layout out;
     const bool is_typed = shape.has_row() ? shape.schema != nullptr && shape.schema->field_count > 0
-                          : known != nullptr ? !known->has(origin::value)
+                          : known != nullptr ? known->has_members() || known->has(origin::operation)
                                              : shape.kind == record_kind::rowless;
     if (!is_typed) {
         out.add_fields(options_.fields, nullptr);
@@ -200,7 +235,8 @@ table_layout record_table::wanted_layout(const record_shape& shape, const table_
     if (shape.kind != record_kind::row)
         out.add_record_columns({origin::operation, origin::key, origin::partition, origin::offset,
                                 origin::timestamp, origin::unchanged});
-    if (!shape.omitted().empty()) out.add_record_columns({origin::unchanged});
+    if (shape.has_placeholder || !shape.omitted().empty())
+        out.add_record_columns({origin::unchanged});
     return out;
 }
 
@@ -245,11 +281,6 @@ record_table::row_plan& record_table::plan_for(const record_shape& shape, file_c
         plan.refusal = "a delete or truncate would look like a row; add \"_op text\" to schema";
     if (shape.kind == record_kind::text && layout.has_members() && lacks("message"))
         plan.refusal = "the value is not a JSON object, and schema has no column message or _value";
-    for (const auto name : plan.omitted) {
-        if (plan.lists_unchanged || lacks(name)) continue;
-        plan.refusal = "the change lacks the unchanged large value of " + base::json::quoted(name) +
-                       "; add \"_unchanged text[]\" to schema, or set REPLICA IDENTITY FULL";
-    }
     return plan;
 }
 
@@ -258,11 +289,8 @@ void record_table::plan_columns(const record_shape& shape, const file_columns& c
     value_source row;
     if (const auto* schema = shape.schema) {
         row = describe_row(*schema, options_.numeric).fields.source;
-        plan.placeholder = data::toast_placeholder(
-            data::parameter_of(*schema, data::placeholder_hint).value_or(""));
     }
     plan.omitted = shape.omitted();
-    plan.lists_unchanged = columns.layout.has(origin::unchanged);
     std::size_t leaf = 0;
     for (std::size_t index = 0; index < columns.layout.columns.size(); ++index) {
         const auto& to = columns.layout.columns[index];
@@ -275,8 +303,6 @@ void record_table::plan_columns(const record_shape& shape, const file_columns& c
             {plan_column(to, from == origin::row ? row : source, leaf), from, index, index});
         leaf = plan.entries.back().plan.end_leaf;
     }
-    const auto list = std::ranges::find(plan.entries, origin::unchanged, &row_plan::entry::origin);
-    if (list != plan.entries.end()) std::swap(*list, plan.entries.back());
 }
 
 record_table::verdict record_table::append(const weir_record& record, file_columns& columns,
@@ -302,9 +328,13 @@ record_table::verdict record_table::append(const weir_record& record, file_colum
     };
     const data::arena::scope freed(memory_);
     const data::row_form form(record.value);
+    unchanged_.clear();
+    for (const auto name : plan.omitted)
+        unchanged_.push_back(data::make_string(name));
+    const auto row = shape.has_placeholder ? without_placeholders(form.row()) : form.row();
+    if (hides_unchanged(columns.layout)) return verdict::bad;
     // The members of a tombstone's key are a convenience, and may have other types than the row's.
-    if (!(form.is_absent() && try_row(key_object(record))) && !try_row(form.row()))
-        return verdict::bad;
+    if (!(form.is_absent() && try_row(key_object(record))) && !try_row(row)) return verdict::bad;
     ++into.row_count;
     return verdict::added;
 }
@@ -312,13 +342,9 @@ record_table::verdict record_table::append(const weir_record& record, file_colum
 bool record_table::append_row(const weir_record& record, const weir_value& row, row_plan& plan,
                               column_batch& into) {
     const data::row_form form(record.value);
-    const bool may_lack_values = (form.is_event() && form.op() != 'r') || form.is_unwrapped();
     plan.columns->has_rows |= !data::is_null(form.row());
-    unchanged_.clear();
-    for (const auto name : plan.omitted)
-        unchanged_.push_back(data::make_string(name));
     for (auto& [of, from, index, hint] : plan.entries) {
-        auto value = from == origin::row ? form.row() : data::make_null();
+        auto value = from == origin::row ? row : data::make_null();
         if (from < origin::member) value = record_value(record, from, *of.to);
         const auto* member = from == origin::member && row.kind == WEIR_MAP
                                  ? find_member(row, of.to->name, hint)
@@ -326,15 +352,6 @@ bool record_table::append_row(const weir_record& record, const weir_value& row, 
         if (member != nullptr) {
             plan.columns->was_found[index] = 1;
             value = *member;
-        }
-        if (member != nullptr && may_lack_values && plan.placeholder.matches(value)) {
-            if (!plan.lists_unchanged && of.to->kind != column_kind::string) {
-                reason_ = "the change lacks the unchanged large value of " +
-                          base::json::quoted(of.to->name) + "; set REPLICA IDENTITY FULL";
-                return false;
-            }
-            unchanged_.push_back(data::make_string(of.to->name));
-            if (plan.lists_unchanged) value = data::make_null();
         }
         const auto fit = shredder_.append(of, value, into);
         if (fit != value_fit::exact && !accepts_unfit(record, *of.to, fit)) return false;
@@ -366,7 +383,9 @@ weir_value record_table::record_value(const weir_record& record, column_origin f
     }
     auto bytes = from == origin::key ? record.key : form.bytes();
     if (data::is_null(bytes) || to.kind == column_kind::binary) return bytes;
-    if (from == origin::value && !form.is_text() && data::text(bytes).starts_with('\0'))
+    const auto text = data::text(bytes);
+    if (from == origin::value && !form.is_text() &&
+        (text.starts_with('\0') || !base::trim(text).ends_with('}')))
         return form.is_event() ? form.event() : form.row();  // Avro
     // A number or a time is read from the text.
     if (to.kind != column_kind::string && to.kind != column_kind::json) bytes.kind = WEIR_STRING;

@@ -8,6 +8,7 @@
 #include <memory>
 #include <set>
 
+#include "connect/data/toast_placeholder.hpp"
 #include "connect/files/table/shredder.hpp"
 #include "connect/files/table/table_layout.hpp"
 
@@ -77,6 +78,8 @@ class record_table {
                     column_batch& into);
     weir_value record_value(const weir_record& record, column_origin origin, const column& to);
     bool accepts_unfit(const weir_record& record, const column& to, value_fit fit);
+    weir_value without_placeholders(const weir_value& row);
+    bool hides_unchanged(const table_layout& layout);
     weir_value key_object(const weir_record& record);
     void warn(const std::string& subject, std::string text);
 
@@ -84,6 +87,8 @@ class record_table {
     columns_pointer fixed_columns_;  // of `schema`
     std::map<std::string, topic_state> topics_;
     std::pair<const std::string, topic_state>* last_topic_ = nullptr;
+    const weir_schema* placeholder_schema_ = nullptr;
+    data::toast_placeholder placeholder_;  // of that schema
     shredder shredder_;
     data::arena memory_;  // of one record
     std::vector<weir_value> unchanged_;

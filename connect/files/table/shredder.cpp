@@ -39,8 +39,18 @@ column_plan plan_column(const column& to, const value_source& from, std::size_t 
 value_fit shredder::append(const column_plan& plan, const weir_value& value, column_batch& into) {
     into_ = &into;
     fit_ = value_fit::exact;
-    write(plan, value, 0);
-    return fit_;
+    if (!plan.children.empty()) {
+        write(plan, value, 0);
+        return fit_;
+    }
+    // Most columns are flat.
+    auto& leaf = into.leaves[plan.first_leaf];
+    const bool is_null = value.kind == WEIR_NULL;
+    const auto fit =
+        is_null ? value_fit::exact : converter_.append(value, plan.from, *plan.to, leaf.values);
+    leaf.levels += static_cast<char>(!is_null && fit != value_fit::absent);
+    why_ = converter_.why();
+    return fit;
 }
 
 // Returns whether to continue.

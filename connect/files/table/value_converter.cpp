@@ -67,7 +67,7 @@ std::optional<scaled_number> scaled(std::string_view text, int scale) {
     const bool is_negative = text.starts_with('-');
     if (is_negative || text.starts_with('+')) text.remove_prefix(1);
     std::int64_t shift = scale;
-    if (const auto at = text.find_first_of("eE"); at != text.npos) {
+    if (const auto at = std::min(text.find('e'), text.find('E')); at != text.npos) {
         const auto digits = text.substr(at + (text.substr(at + 1).starts_with('+') ? 2 : 1));
         const auto exponent = base::parse_number<std::int32_t>(digits);
         if (!exponent) return std::nullopt;

@@ -23,11 +23,21 @@ std::size_t parts_within(const sink_options& options, std::size_t part_bytes) {
 }
 
 result<> try_uploads(s3::object_store& store, const std::string& key) {
-    const auto aborted = store.create_upload(key, "probe");
-    if (!aborted) return std::unexpected(aborted.error());
-    const auto etag = store.upload_part(*aborted, 1, std::make_shared<const std::string>("probe"));
-    if (!etag) return std::unexpected(etag.error());
-    return store.abort(*aborted);
+    for (const bool completes : {false, true}) {
+        const auto upload = store.create_upload(key, "probe");
+        if (!upload) return std::unexpected(upload.error());
+        const auto etag =
+            store.upload_part(*upload, 1, std::make_shared<const std::string>("probe"));
+        if (!etag) return std::unexpected(etag.error());
+        if (!completes) {
+            if (auto aborted = store.abort(*upload); !aborted) return aborted;
+            continue;
+        }
+        const auto is_there = store.complete(*upload, {&*etag, 1}, "probe");
+        if (!is_there) return std::unexpected(is_there.error());
+        if (!*is_there) return retry_for("the store has refused to complete " + store.url_of(key));
+    }
+    return {};
 }
 
 }  // namespace

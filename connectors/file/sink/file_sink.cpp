@@ -19,6 +19,7 @@ namespace {
 
 constexpr std::int64_t report_every_ms = 1000;
 constexpr std::size_t logged_names_max = 100;
+constexpr std::size_t refused_records_max = 10'000;  // of one file, because its index lists them
 
 std::string_view key_of(const weir_record& record) {
     const bool text = record.key.kind == WEIR_BYTES || record.key.kind == WEIR_STRING ||
@@ -276,23 +277,24 @@ void file_sink::refuse(const partition& of, const weir_record& record, std::stri
                        weir_result& answer) {
     refused_.push_back({&of, record.offset, std::move(reason)});
     answer.status = WEIR_BAD_RECORD;
+    if (auto* in = at_.to; in != nullptr && in->owner != nullptr && in->file != nullptr) {
+        in->range.refused.push_back(record.offset);
+        in->due |= in->range.refused.size() >= refused_records_max;
+    }
     // The texts are set when the call ends: the list may still move.
 }
 
 // Where the group's offset was set back, what is in finished files is written again.
 result<> file_sink::begin_reading(partition& of, std::int64_t offset) {
     of.has_begun = true;
-    if (!of.files) return {};
-    const auto set_back = of.files->begin_reading(offset);
-    if (!set_back) return std::unexpected(set_back.error());
-    if (!*set_back) return {};
+    if (!of.files || !of.files->is_committed(offset)) return {};
     host_.warn(of.topic + "-" + std::to_string(of.number) + ": reading begins at offset " +
                std::to_string(offset) +
                ", before the committed offset; records that are already in finished files will be "
                "written again");
     for (const auto& [name, each] : of.slots)
         each->before.clear();
-    return {};
+    return of.files->forget();
 }
 
 // Offsets that go back while a partition is read are those of another topic of this name.
@@ -315,10 +317,15 @@ result<bool> file_sink::is_finished_already(const weir_record& record) {
     auto& before = at_.to->before;
     while (!before.empty() && record.offset > before.front().last)
         before.erase(before.begin());
-    if (before.empty() || record.offset < before.front().first) return false;
-    const bool same =
-        record.offset != before.front().first || time_of(record) == before.front().first_ms;
-    if (same) return true;
+    // A file that has a corrected record overlaps the one that refused it.
+    auto found = before.begin();
+    for (;; ++found) {
+        if (found == before.end() || record.offset < found->first) return false;
+        if (record.offset <= found->last &&
+            !std::ranges::binary_search(found->refused, record.offset))
+            break;
+    }
+    if (record.offset != found->first || time_of(record) == found->first_ms) return true;
     host_.warn(at_.input->topic + "-" + std::to_string(at_.input->number) +
                ": the topic was recreated; its existing files are kept");
     for (const auto& [name, each] : at_.input->slots)
@@ -585,6 +592,10 @@ sdk::outcome file_sink::committable(std::span<weir_partition> partitions) {
             if (at->file != nullptr) each.offset = std::min(each.offset, at->range.first);
         }
         each.offset = of->files->may_commit(each.offset);
+        if (!of->files->is_held_back()) continue;
+        for (const auto& [name, at] : of->slots)
+            at->due |=
+                at->file != nullptr && at->range.first < of->taken - (of->taken - each.offset) / 2;
     }
     return sdk::ok();
 }

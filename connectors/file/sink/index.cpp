@@ -54,7 +54,18 @@ bool take_begun(std::string_view rest, partition_index& into) {
     return true;
 }
 
-bool take_finished(std::string_view rest, bool numbered, partition_index& into) {
+// Keeps the offsets for the next line.
+bool take_refused(std::string_view rest, std::vector<std::int64_t>& into) {
+    while (!rest.empty()) {
+        const auto offset = take_number(rest);
+        if (!offset || (!into.empty() && *offset <= into.back())) return false;
+        into.push_back(*offset);
+    }
+    return true;
+}
+
+bool take_finished(std::string_view rest, bool numbered, std::vector<std::int64_t> refused,
+                   partition_index& into) {
     const auto number = numbered ? take_number(rest) : 0;
     if (!number || *number < 0 || *number > INT32_MAX) return false;
     const auto first = take_number(rest);
@@ -63,8 +74,8 @@ bool take_finished(std::string_view rest, bool numbered, partition_index& into) 
     const bool ordered = first && last && first_ms && *first >= 0 && *first <= *last;
     if (!ordered || !is_bucket(rest)) return false;
     std::erase(into.begun, begun_file{*first, std::string(rest)});
-    into.finished.push_back(
-        {*first, *last, *first_ms, std::string(rest), static_cast<std::int32_t>(*number)});
+    into.finished.push_back({*first, *last, *first_ms, std::string(rest),
+                             static_cast<std::int32_t>(*number), std::move(refused)});
     return true;
 }
 
@@ -97,14 +108,16 @@ std::string upload_line(const listed_upload& upload) {
     return line_of(text + ' ' + file.bucket);
 }
 
-bool take_line(std::string_view line, partition_index& into) {
+bool take_line(std::string_view line, std::vector<std::int64_t>& refused, partition_index& into) {
+    auto before = std::exchange(refused, {});
     if (line.size() <= check_digits || line[check_digits] != ' ') return false;
     auto rest = line.substr(check_digits + 1);
     if (line.substr(0, check_digits) != check_of(rest)) return false;
     const auto word = take_word(rest);
     if (word == "begun") return take_begun(rest, into);
-    if (word == "finished") return take_finished(rest, false, into);
-    if (word == "numbered") return take_finished(rest, true, into);
+    if (word == "refused") return take_refused(rest, refused);
+    if (word == "finished" || word == "numbered")
+        return take_finished(rest, word == "numbered", std::move(before), into);
     if (word == "upload") return take_upload(rest, into);
     if (word == "topic") {
         into.topic = rest;
@@ -151,7 +164,11 @@ std::string begun_line(const begun_file& file) {
 std::string finished_line(const finished_file& file) {
     const auto word =
         file.number == 0 ? "finished " : "numbered " + std::to_string(file.number) + ' ';
-    return line_of(word + std::to_string(file.first) + ' ' + std::to_string(file.last) + ' ' +
+    std::string refused = "refused";
+    for (const auto each : file.refused)
+        refused += ' ' + std::to_string(each);
+    return (file.refused.empty() ? "" : line_of(refused)) +
+           line_of(word + std::to_string(file.first) + ' ' + std::to_string(file.last) + ' ' +
                    std::to_string(file.first_ms) + ' ' + file.bucket);
 }
 
@@ -178,10 +195,11 @@ std::string to_lines(const partition_index& index) {
 
 partition_index parse_index(std::string_view text) {
     partition_index out;
+    std::vector<std::int64_t> refused;
     while (!text.empty()) {
         const auto end = text.find('\n');
         const bool whole = end != text.npos;
-        if (!whole || !take_line(text.substr(0, end), out)) ++out.damaged_lines;
+        if (!whole || !take_line(text.substr(0, end), refused, out)) ++out.damaged_lines;
         text.remove_prefix(whole ? end + 1 : text.size());
     }
     return out;

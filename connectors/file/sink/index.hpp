@@ -12,13 +12,14 @@
 
 namespace weir::connectors::file::sink {
 
-// A file that is whole. Its records are all of its bucket from `first` to `last`.
+// A file that is whole. Its records are all of its bucket from `first` to `last`, except `refused`.
 struct finished_file {
     std::int64_t first = 0;
     std::int64_t last = 0;
     std::int64_t first_ms = 0;  // the time of its first record, to recognise it
     std::string bucket;         // numbered_name(name_of(bucket, first), number) is its name
     std::int32_t number = 0;    // above 0: another file had the name
+    std::vector<std::int64_t> refused = {};  // the bad records in its range, ascending
 
     bool operator==(const finished_file&) const = default;
 };

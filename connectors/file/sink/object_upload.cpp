@@ -20,7 +20,7 @@ void part_sender::collect() {
         auto sent = etag.get();
         if (!sent) return;
         part->etag = std::move(*sent);
-        part->body.reset();
+        if (part->body) spare_ = std::move(*std::exchange(part->body, nullptr));
         under_way_.pop_front();
     }
 }
@@ -48,6 +48,21 @@ object_upload::~object_upload() {
         each->body.reset();
 }
 
+void object_upload::add(std::string_view data) {
+    const auto size = buffer_.size() + data.size();
+    const auto part_bytes = store_.options().part_bytes;
+    if (size > buffer_.capacity() && size > part_bytes / 16) {
+        sender_.collect();
+        auto larger = sender_.take_spare();
+        if (!larger.empty() || size > part_bytes / 4) {
+            larger.clear();
+            larger.reserve(std::max(size, part_bytes + part_bytes / 8));
+            buffer_.swap(larger.append(buffer_));
+        }
+    }
+    buffer_ += data;
+}
+
 result<> object_upload::spill() {
     if (auto done = spilled_.append(buffer_); !done) return done;
     std::string().swap(buffer_);
@@ -69,8 +84,8 @@ result<> object_upload::cut_part() {
     std::string(body, size).swap(buffer_);
     body.resize(size);
     if (buffer_.size() > size / 4) body.shrink_to_fit();
-    parts_.push_back(std::make_shared<upload_part>(
-        name, parts_.size() + 1, std::make_shared<const std::string>(std::move(body))));
+    parts_.push_back(std::make_shared<upload_part>(name, parts_.size() + 1,
+                                                   std::make_shared<std::string>(std::move(body))));
     return {};
 }
 

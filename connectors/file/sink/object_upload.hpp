@@ -16,7 +16,7 @@ namespace weir::connectors::file::sink {
 struct upload_part {
     s3::upload_name upload;
     std::size_t number = 0;
-    std::shared_ptr<const std::string> body;  // null once the store has it, or nobody needs it
+    std::shared_ptr<std::string> body;  // null once the store has it, or nobody needs it
     std::string etag = {};
 };
 
@@ -33,6 +33,8 @@ class part_sender {
     // Frees the parts that have arrived, without waiting.
     void collect();
     void send(std::shared_ptr<upload_part> part);
+    // The memory of a part that has arrived, or an empty string. New memory would cost page faults.
+    std::string take_spare() { return std::exchange(spare_, {}); }
 
   private:
     result<> wait_until(std::size_t count);
@@ -44,6 +46,7 @@ class part_sender {
     s3::object_store& store_;
     std::size_t parallel_max_;
     std::deque<entry> under_way_;
+    std::string spare_;
 };
 
 class object_upload {
@@ -60,9 +63,10 @@ class object_upload {
         : store_(store), sender_(sender), spilled_(spill) {}
     ~object_upload();
 
-    void add(std::string_view data) { buffer_ += data; }
+    void add(std::string_view data);
     bool has_full_part() const { return waiting_bytes() >= store_.options().part_bytes; }
-    std::size_t memory_bytes() const { return buffer_.size(); }
+    // The buffer may have twice its size, as all that the sink counts.
+    std::size_t memory_bytes() const { return std::max(buffer_.size(), buffer_.capacity() / 2); }
     std::size_t waiting_bytes() const { return spilled_.size() + buffer_.size(); }
     [[nodiscard]] result<> spill();
 

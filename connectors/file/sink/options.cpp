@@ -9,6 +9,8 @@ namespace weir::connectors::file::sink {
 namespace {
 
 constexpr std::size_t delimiter_bytes_max = 64;
+constexpr std::size_t kept_objects_max = 10'000;  // each write of the index lists them
+constexpr std::size_t usual_memory_bytes = std::size_t{256} << 20;
 
 compression packing_of(const std::string& chosen, std::string_view path, bool is_parquet) {
     if (is_parquet && path.ends_with(".parquet")) path.remove_suffix(std::size(".parquet") - 1);
@@ -198,10 +200,8 @@ sink_options read_options(const sdk::settings& from, std::vector<finding>& wrong
         out.path.set_zone(std::move(*zone));
     out.component = harmless(from.component());
     out.data_dir = from.data_dir();
-    // An earlier release wrote JSON Lines, whatever the extension was.
-    const bool is_parquet =
-        from.text("format") == "parquet" ||
-        (from.text("format") == "auto" && path.ends_with(".parquet") && !from.began_earlier());
+    const bool is_parquet = from.text("format") == "parquet" ||
+                            (from.text("format") == "auto" && path.ends_with(".parquet"));
     out.packing = packing_of(from.text("compression"), path, is_parquet);
     read_rows(from, out.rows, wrong);
     if (is_parquet) read_table(from, out, wrong);
@@ -217,6 +217,8 @@ sink_options read_options(const sdk::settings& from, std::vector<finding>& wrong
     out.roll_idle_ms = at_least_one("roll.idle");
     if (from.has("roll.records"))
         out.roll_records = static_cast<std::uint64_t>(at_least_one("roll.records"));
+    // A limit would split the compressed streams of a sink that has never had one.
+    if (is_parquet || path.starts_with(s3::scheme)) out.memory_bytes = usual_memory_bytes;
     if (from.has("memory")) out.memory_bytes = static_cast<std::size_t>(at_least_one("memory"));
     if (parsed && path.starts_with(s3::scheme)) read_store(from, out, wrong);
     // An upload needs no file descriptor.
@@ -225,6 +227,8 @@ sink_options read_options(const sdk::settings& from, std::vector<finding>& wrong
     out.keep = static_cast<std::size_t>(std::max<std::int64_t>(from.integer("keep"), 0));
     out.sync = from.boolean("fsync");
     if (parsed) check_path(out, wrong);
+    if (out.store && out.keep > kept_objects_max)
+        wrong.emplace_back("keep", "can be at most 10000 in S3; use a lifecycle rule");
     check_unused(from, out, wrong);
     check_rows(out.rows, parsed && out.path.has_offset(), wrong);
     return out;

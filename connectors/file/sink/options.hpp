@@ -109,10 +109,10 @@ inline constexpr std::array<sdk::option, 23> own_option_table = {{
      .text = "Number of records at which a file is finished. Default: no limit."},
     {.name = "memory",
      .type = WEIR_OPTION_BYTES,
-     .initial = "256MiB",
      .valid = "1048576..",
-     .text = "Memory for the buffers of one task. Beyond it, the largest ones are written out, or "
-             "spill to the data directory."},
+     .text =
+         "Memory for the buffers of one task. Beyond it, the largest ones are written out, or "
+         "spill to the data directory. Default: 256MiB for Parquet and S3, otherwise no limit."},
     {.name = "keep",
      .type = WEIR_OPTION_INTEGER,
      .initial = "0",

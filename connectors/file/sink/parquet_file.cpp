@@ -84,7 +84,7 @@ bool parquet_file::is_full(std::size_t) const {
 }
 
 std::size_t parquet_file::memory_bytes() const {
-    return batch_bytes_ + encoded_.size() + at_->memory_bytes();
+    return std::max(batch_bytes_, kept_bytes_) + encoded_.size() + at_->memory_bytes();
 }
 
 result<> parquet_file::remember(result<> done) {
@@ -100,15 +100,16 @@ result<> parquet_file::release_memory() {
         saved.reserve(batch_bytes_ + 16 * batch_.leaves.size() + 8);
         batch_.save(saved);
         if (auto done = spilled_.append(saved); !done) return done;
-        batch_.clear();
-        batch_bytes_ = 0;
     }
+    batch_.clear();
+    batch_bytes_ = kept_bytes_ = 0;
     return at_->release_memory();
 }
 
 result<> parquet_file::encode_group() {
     if (!held_.empty()) choose_columns(nullptr);
     if (!state_) return state_;
+    const auto group_bytes = spilled_.size() + batch_bytes_;
     if (spilled_.size() > 0) {
         std::string saved;
         saved.reserve(spilled_.size() + batch_bytes_ + 16 * batch_.leaves.size() + 8);
@@ -123,7 +124,13 @@ result<> parquet_file::encode_group() {
         writer_ = format_.library.make_writer(record_table::layout_of(*columns_).columns,
                                               format_.packing);
     const auto done = writer_->write_row_group(batch_, encoded_);
-    batch_.clear();
+    // The next row group reuses the memory.
+    for (auto& each : batch_.leaves) {
+        each.levels.clear();
+        each.values.clear();
+    }
+    batch_.row_count = 0;
+    kept_bytes_ = std::max(kept_bytes_, group_bytes);
     batch_bytes_ = 0;
     return done ? result<>{} : remember(restart_for(done.error()));
 }
@@ -149,6 +156,8 @@ result<> parquet_file::finish(bool sync) {
         if (const auto done = writer_->finish(encoded_); !done)
             return remember(restart_for(done.error()));
         writer_.reset();
+        batch_.clear();
+        kept_bytes_ = 0;
         format_.table.note_missing_members();
     }
     const auto done = write_encoded();

@@ -53,6 +53,7 @@ class parquet_file final : public sink_file {
     spilled_bytes spilled_;
     column_batch batch_;  // follows `spilled_`
     std::size_t batch_bytes_ = 0;
+    std::size_t kept_bytes_ = 0;  // of an earlier row group, whose memory `batch_` still has
     std::unique_ptr<parquet::writer> writer_;
     std::string encoded_;  // and not written yet
     std::uint64_t row_count_ = 0;

@@ -11,6 +11,7 @@ namespace {
 using stage = object_upload::stage;
 
 constexpr int index_attempts_max = 4;
+constexpr std::ptrdiff_t held_entries_max = 10'000;
 // Without a topic ID, a recreated topic is recognized only by these entries.
 constexpr std::size_t entries_without_id = 100;
 
@@ -201,6 +202,7 @@ result<> partition_objects::finish(const finished_file& file) {
     auto& upload = *find_open({file.first, file.bucket});
     upload.file.last = file.last;
     upload.file.first_ms = file.first_ms;
+    upload.file.refused = file.refused;
     upload.at = stage::sealed;
     bucket_.add(*this, upload);
     return {};
@@ -210,6 +212,11 @@ std::int64_t partition_objects::may_commit(std::int64_t offset) {
     for (const auto& each : uploads_)
         offset = std::min(offset, each.file.first);
     return partition_store::may_commit(offset);
+}
+
+bool partition_objects::is_held_back() const {
+    const auto is_held = [this](const finished_file& file) { return file.last >= may_commit_; };
+    return std::ranges::count_if(finished_, is_held) > held_entries_max;
 }
 
 // An object never replaces another one, whoever wrote that.

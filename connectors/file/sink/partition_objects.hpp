@@ -27,6 +27,7 @@ class partition_objects final : public partition_store {
     result<> finish(const finished_file& file) override;
     void abandon(const begun_file& file) override;
     std::int64_t may_commit(std::int64_t offset) override;
+    bool is_held_back() const override;
 
     // The steps of publishing the sealed files, in their order. Each may be repeated.
     [[nodiscard]] result<> upload(object_upload& file);

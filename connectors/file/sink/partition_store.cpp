@@ -54,12 +54,6 @@ void partition_store::note_taken_name(const finished_file& file) {
               ", and later files are numbered in the same way";
 }
 
-result<bool> partition_store::begin_reading(std::int64_t offset) {
-    if (offset >= floor_) return false;
-    if (const auto done = forget(); !done) return std::unexpected(done.error());
-    return true;
-}
-
 void partition_store::prune(std::int64_t below) {
     const auto kept = std::min(options_.keep, finished_.size());
     const auto end = finished_.end() - static_cast<std::ptrdiff_t>(kept);

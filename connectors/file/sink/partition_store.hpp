@@ -27,9 +27,8 @@ class partition_store {
     // The text, if any, is worth a warning.
     [[nodiscard]] virtual result<std::string> open(origin from, lock_watch& watch) = 0;
     virtual void renew_lock() {}
-    // The first offset that is read. True when it was committed before: the group was set back, and
-    // all is written again.
-    [[nodiscard]] result<bool> begin_reading(std::int64_t offset);
+    // If the first record that is read is, the group was set back.
+    bool is_committed(std::int64_t offset) const { return offset < floor_; }
     // The task gives the partition back, and removes what was begun as far as that succeeds.
     // `committed`: up to where, -1 unknown.
     virtual result<> release(std::int64_t committed) = 0;
@@ -58,6 +57,8 @@ class partition_store {
     // Lowers the offset to the first record of a finished file that is not durable yet. The host
     // may commit the result.
     virtual std::int64_t may_commit(std::int64_t offset);
+    // Whether the older open files should end, because the index must keep too many later ones.
+    virtual bool is_held_back() const { return false; }
     // The first file whose name was taken since the last call, for the log; empty for none.
     std::string take_notice() { return std::exchange(notice_, {}); }
 

@@ -15,6 +15,7 @@ namespace {
 result<> rewind_objects(const sink_options& options, std::span<const weir_partition> partitions) {
     spill_file unused(options.data_dir);
     bucket_writer bucket({}, options, unused);
+    if (auto probed = bucket.probe(); !probed) return probed;
     std::deque<partition_objects> stores;
     for (const auto& each : partitions)
         stores.emplace_back(bucket, options, std::string(sdk::view(each.topic)), each.partition);

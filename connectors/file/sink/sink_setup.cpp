@@ -44,12 +44,10 @@ sdk::outcome file_sink::create(const sdk::host& host, const sdk::settings& setti
         const auto library = parquet::load_library();
         if (!library) return sdk::fatal(library.error());
         options.parquet_library = *library;
-    } else if (settings.text("format") == "auto" && settings.text("path").ends_with(".parquet")) {
-        host.set_problem(
-            "writes JSON Lines, because an earlier release began this sink; set format to "
-            "\"parquet\" or \"json\"");
     }
     set_forms(options, wish);
+    // Parsed rows are large, and a small batch stays in the processor's cache.
+    if (options.table) wish.records_max = 512;
     wish.keeps_records = options.store || options.table ? 1 : 0;
     auto machine = make_posix_disk(options.sync, sdk::confinement::of(settings));
     task =
