@@ -83,8 +83,8 @@ def names_and_contents(lake):
         "topics/events/dt=2026-01-31/events+0+0000000000.json":
             (confluent(lake, {"partitioner.class": PARTITIONERS + "TimeBasedPartitioner",
                               "path.format": "'dt'=YYYY-MM-dd", "partition.duration.ms": "3600000",
-                              "timestamp.extractor": "Record", "flush.size": "100",
-                              "rotate.schedule.interval.ms": "3600000", "rotate.interval.ms": "100"}),
+                              "timestamp.extractor": "Record", "rotate.interval.ms": "100",
+                              "rotate.schedule.interval.ms": "3600000", "flush.size": "100"}),
              joined(line, "\n", after="\n")),
         "events-0-0.gz": (aiven(lake, {**BYTES, "format.output.fields": "key,timestamp,headers"}),
                           joined("aw==,1769902200000,aA==:dg==;", "\n")),

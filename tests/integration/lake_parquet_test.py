@@ -6,6 +6,7 @@ import glob
 import json
 import math
 import os
+import pathlib
 import shutil
 import subprocess
 
@@ -56,6 +57,13 @@ TEXTS = [
 ]
 
 
+def current_rows():
+    """The manual's query."""
+    manual = pathlib.Path(__file__).parents[2] / "docs/LAKE.md"
+    query = manual.read_text().split("```sql")[1].split("```")[0]
+    return query.replace("'out/shop.public.orders/*.parquet'", "files")
+
+
 class Files(Sync):
     """The sink `lake` writes to a directory."""
     has_one_server = True
@@ -102,8 +110,7 @@ class Files(Sync):
 
     def has_state(self, topic, columns, query):
         """Waits until the latest changes in the files are the rows of the query."""
-        latest = (f"select {columns} from files qualify row_number() over "
-                  "(partition by _key order by _offset desc) = 1 and _op <> 'd' order by 1")
+        latest = f"select {columns} from ({current_rows()}) order by 1"
         self.until(lambda: self.paths(topic) and self.duck(topic, latest) == self.source(query),
                    f"the rows of {query}")
 
@@ -188,15 +195,15 @@ def types_with_schemas(files):
 @scenario
 def values_that_do_not_fit(files):
     files.source("""create table t(id int primary key, d date, ts timestamptz, n numeric(5,2),
-        a int[], free numeric); insert into t values (1, 'infinity', '-infinity', 'NaN',
-        '{{1,2},{3,4}}', 1.005), (2, null, null, null, '[0:0]={5}', null);
+        a int[], free numeric, b bit(1)); insert into t values (1, 'infinity', '-infinity', 'NaN',
+        '{{1,2},{3,4}}', 1.005, '1'), (2, null, null, null, '[0:0]={5}', null, '0');
         create table keyed(d date primary key); insert into keyed values ('infinity')""")
     files.capture({"format": "exact"}, {"numeric": "decimal(6,2)", "tolerance": "all"})
     first, second = files.rows("shop.public.t", 2)
     assert [first[each] for each in ("d", "ts", "n", "a", "free")] == [
         datetime.date(9999, 12, 31), datetime.datetime(1, 1, 1, tzinfo=datetime.UTC), None,
         [1, 2, 3, 4], decimal.Decimal("1.01")], first
-    assert second["a"] == [5]
+    assert (second["a"], first["b"], second["b"]) == ([5], True, False)
     files.until(lambda: files.weir.metric("weir_file_sink_unfit_values_total") == 6, "the count")
     assert files.weir.log().count('column "a"') == 1
     assert not files.paths("shop.public.keyed")
@@ -241,6 +248,25 @@ def changes_and_views(files):
     *_, before, after = files.tables("shop.public.t", 9)
     assert after.column_names == [*before.column_names, "extra"]
     assert after["_op"].to_pylist() == ["c", "t"]
+    files.has_state("shop.days", "day, n", "select day, count(*) from t group by 1")
+    files.source("insert into t values (7, '2026-01-04')")
+    files.has_state("shop.public.t", "id, day", "select id, day from t")
+
+
+@scenario
+def unwrapped_rows_and_their_deletes(files):
+    files.source("create table t(id int primary key, v int, i interval, n numeric(4,2));"
+                 "insert into t values (1, 1, '1 mon', 1), (2, 2, null, 1), (3, 3, null, 1)")
+    unwrap = {"type": "ExtractNewRecordState"}
+    files.capture(sink={"smt": [unwrap]}, more=files.files({
+        "path": "{directory}/out/masked/{partition}-{offset}.parquet", "tolerance": "all",
+        "smt": [unwrap, {"type": "MaskField$Value", "fields": ["n"]}]}).replace(".lake", ".masked"))
+    files.rows("shop.public.t", 3)
+    files.rows("masked", 3)
+    files.source("update t set v = 10 where id = 1; delete from t where id = 2")
+    files.has_state("shop.public.t", "id, v", "select id, v from t order by 1")
+    assert 'column "i" is an interval of which' in files.weir.log()
+    assert 'column "n" has no known type' in files.weir.log()
 
 
 @scenario
@@ -342,6 +368,7 @@ def check_explains(files):
             ({"schema": "a bigitn"}, 2, "did you mean bigint?"),
             ({"schema": "a numeric"}, 0, 'column "a" is a numeric without a precision'),
             ({"numeric": "decimal(39,2)"}, 2, "must be string, double, or"),
+            ({"path": "{partition}-{offset}.parquet.gz"}, 0, "gets JSON Lines"),
             ({"path": "out.parquet"}, 2, "cannot append to a Parquet file"),
             ({"path": "out.jsonl", "schema": "a int"}, 2, "is only for Parquet")):
         found = files.check(files.files(options))

@@ -277,7 +277,8 @@ def stores_with_other_conditions(lake):
             conditions.append("if-match" in headers or "if-none-match" in headers)
         if '"' in headers.get("if-match", ""):
             return error(412, "PreconditionFailed")
-        if "if-match" in headers:
+        # Only moto needs the quotes, and MinIO verifies the signature of the header.
+        if "if-match" in headers and os.environ.get("WEIR_STORE") != "minio":
             headers["if-match"] = f'"{headers["if-match"]}"'
         return None
     conditions = []

@@ -216,7 +216,7 @@ std::unique_ptr<writer> make_writer(std::span<const column> columns, codec packi
 
 }  // namespace
 
-extern "C" [[gnu::visibility("default")]] const library weir_parquet_library = {
-    std::string_view(base::version).data(), make_writer};
+extern "C" [[gnu::visibility("default")]] const library weir_parquet_library = {base::version,
+                                                                                make_writer};
 
 }  // namespace weir::connect::files::parquet

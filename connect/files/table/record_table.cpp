@@ -71,6 +71,7 @@ struct record_table::record_shape {
     const weir_schema* schema = nullptr;  // without a row: that of the topic's rows, for the key
     record_kind kind = record_kind::untyped;
     bool has_placeholder = false;  // in place of an unchanged TOAST value
+    bool is_deletable = false;     // by a tombstone, which readers must be able to match with it
 
     auto operator<=>(const record_shape&) const = default;
     bool has_row() const { return kind < record_kind::rowless; }
@@ -133,6 +134,8 @@ record_table::record_shape record_table::shape_of(const weir_record& record) {
     const data::row_form form(record.value);
     record_shape out = {form.row().schema, kind_of(form)};
     if (!out.has_row()) out.schema = state_of(record).latest_schema;
+    out.is_deletable = out.kind == record_kind::row && options_.writes_tombstones &&
+                       options_.fields.empty() && !data::is_null(record.key);
     if (form.is_event() ? form.op() == 'r' || !out.has_row() : out.kind != record_kind::row)
         return out;
     if (std::exchange(placeholder_schema_, out.schema) != out.schema) {
@@ -232,7 +235,7 @@ table_layout record_table::wanted_layout(const record_shape& shape, const table_
             if (options_.fields.empty()) out.add(std::move(each), origin::member);
         }
     }
-    if (shape.kind != record_kind::row)
+    if (shape.kind != record_kind::row || shape.is_deletable)
         out.add_record_columns({origin::operation, origin::key, origin::partition, origin::offset,
                                 origin::timestamp, origin::unchanged});
     if (shape.has_placeholder || !shape.omitted().empty())
@@ -298,6 +301,13 @@ void record_table::plan_columns(const record_shape& shape, const file_columns& c
         value_source source;
         const auto member = std::ranges::find(row.children, to.name, &value_source::name);
         if (from == origin::member && member != row.children.end()) source = *member;
+        if (!source.doubt.empty() && !(options_.schema && source.is == data::encoding::untyped))
+            warn("doubt " + to.name,
+                 "column " + base::json::quoted(to.name) + " " + std::string(source.doubt));
+        if (from < origin::member && to.name.starts_with("__"))
+            warn("rival " + to.name, "the record has a member " +
+                                         base::json::quoted(to.name.substr(1)) +
+                                         ", so the sink's own column is named " + to.name);
         if (from == origin::timestamp) source.is = data::encoding::timestamp_ms;
         plan.entries.push_back(
             {plan_column(to, from == origin::row ? row : source, leaf), from, index, index});

@@ -19,6 +19,7 @@ struct table_options {
     std::vector<record_field> fields;    // not empty: the row is the column `value`
     column numeric;
     bool rejects_unfit = false;
+    bool writes_tombstones = true;
     bool separates_topics = true;  // false: the files of all topics have the same columns
 };
 

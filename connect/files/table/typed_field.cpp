@@ -18,6 +18,23 @@ constexpr std::pair<column_kind, std::string_view> letters_of_kinds[] = {
     {column_kind::binary, "yxBY"}, {column_kind::decimal, "nNmM"},
 };
 
+std::string_view doubt_of(data::caveat differs) {
+    switch (differs) {
+        case data::caveat::interval_length:
+            return "is an interval of which the record has only the length, with 30.4375 days for "
+                   "a month; set interval.handling.mode = \"string\" on the source";
+        case data::caveat::rounded:
+            return "is rounded to about 15 digits by the source's decimal.handling.mode";
+        case data::caveat::milliseconds:
+            return "is cut to milliseconds by the source's time.precision.mode";
+        case data::caveat::other_type:
+            return "is written as the source encodes it; for Postgres's text, set format = "
+                   "\"exact\" on the source";
+        default:
+            return {};
+    }
+}
+
 class row_describer {
   public:
     row_describer(const column& numeric, bool is_exact) : numeric_(numeric), is_exact_(is_exact) {}
@@ -37,6 +54,11 @@ class row_describer {
         auto out = is_nested ? nested(of, depth) : flat(name, type, details);
         out.is.name = out.source.name = name;
         out.source.is_exact = is_exact_;
+        if (!is_exact_) out.source.doubt = doubt_of(type.differs);
+        if (is_nested && out.is.children.empty())
+            out.source.doubt =
+                "has no known type, as when a step has changed it, so a date or decimal is written "
+                "as JSON encodes it; SQL keeps the types";
         return out;
     }
 

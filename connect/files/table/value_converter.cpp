@@ -159,8 +159,9 @@ value_fit value_converter::append(const weir_value& value, const value_source& f
 
 value_fit value_converter::append_boolean(const weir_value& value, std::string& out) {
     const auto text = value.kind == WEIR_STRING ? data::text(value) : "";
-    const bool is_true = text == "true" || text == "t";
-    if (value.kind != WEIR_BOOLEAN && !is_true && text != "false" && text != "f")
+    // The digits are Postgres's text of a bit(1).
+    const bool is_true = text == "true" || text == "t" || text == "1";
+    if (value.kind != WEIR_BOOLEAN && !is_true && text != "false" && text != "f" && text != "0")
         return fail("is not true or false");
     out += static_cast<char>(value.kind == WEIR_BOOLEAN ? value.of.integer != 0 : is_true);
     return value_fit::exact;

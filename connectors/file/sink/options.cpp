@@ -88,6 +88,7 @@ void read_table(const sdk::settings& from, sink_options& into, std::vector<findi
     auto& table = into.table.emplace();
     table.fields = into.rows.fields;
     table.rejects_unfit = from.text("unfit") == "reject";
+    table.writes_tombstones = from.text("tombstone") == "write";
     table.separates_topics = into.path.has_topic();
     const auto numeric = parse_type(from.text("numeric"), {.kind = column_kind::boolean});
     const auto kind = numeric ? numeric->kind : column_kind::boolean;
@@ -126,11 +127,23 @@ void read_store(const sdk::settings& from, sink_options& into, std::vector<findi
 }
 
 // Settings that are only for another format or destination.
+void check_extension(std::string_view path, sink_options& options) {
+    for (const std::string_view ending : {".gz", ".zst", ".snappy"}) {
+        if (path.ends_with(ending)) path.remove_suffix(ending.size());
+    }
+    if (path.ends_with(".parquet"))
+        options.doubts.emplace_back("path", "gets JSON Lines; for Parquet, end it with .parquet");
+    if (path.ends_with(".avro") || path.ends_with(".orc"))
+        options.doubts.emplace_back("path", "gets JSON Lines; the sink writes no Avro or ORC");
+}
+
 void check_unused(const sdk::settings& from, sink_options& options, std::vector<finding>& wrong) {
     if (!options.table && from.has("schema"))
         wrong.emplace_back("schema", "is only for Parquet; end path with .parquet, or set format");
     if (!options.table && options.packing == compression::snappy)
         wrong.emplace_back("compression", "snappy is only for Parquet");
+    if (!options.table && from.text("format") == "auto")
+        check_extension(from.text("path"), options);
     for (const auto& each : s3::option_table) {
         if (from.text("path").starts_with(s3::scheme) || each.initial.data() != nullptr) continue;
         if (from.has(each.name))

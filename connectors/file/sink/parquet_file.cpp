@@ -51,8 +51,8 @@ sink_file::verdict parquet_file::hold(const weir_record& record) {
     kept.value = data::deep_copy(record.value, held_values_);
     kept.header_count = 0;
     // The parsed value is several times the size of its bytes.
-    batch_bytes_ +=
-        sizeof(kept) + 8 * (data::row_form(record.value).bytes().count + kept.key.count);
+    batch_bytes_ += sizeof(kept) +
+                    8 * (std::size_t{data::row_form(record.value).bytes().count} + kept.key.count);
     ++row_count_;
     return verdict::added;
 }

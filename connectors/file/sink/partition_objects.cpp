@@ -122,7 +122,9 @@ result<std::string> partition_objects::open(origin from, lock_watch&) {
     if (!found->uploads.empty()) {
         if (const auto done = write_index(); !done) return std::unexpected(done.error());
     }
-    if (is_recreated) return recreated;
+    if (is_recreated)
+        return "the topic was recreated, or a sink of this name in another cluster has the same "
+               "path; the existing files are kept";
     return found->damaged_lines == 0
                ? ""
                : store_.url_of(key_) + " has damaged lines, which were ignored";
