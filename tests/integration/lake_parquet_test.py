@@ -138,8 +138,10 @@ def check_statistics(path):
                 continue
             column = table[chunk.path_in_schema]
             values = [each for each in column.to_pylist() if each is not None]
+            if any(isinstance(each, float) and math.isnan(each) for each in values):
+                assert not chunk.is_stats_set, chunk
+                continue
             assert chunk.statistics.null_count == column.null_count, chunk
-            values = [each for each in values if not (isinstance(each, float) and math.isnan(each))]
             if values:
                 assert (chunk.statistics.min, chunk.statistics.max) == (min(values), max(values))
 
@@ -352,7 +354,8 @@ def nested_schemas(files):
 def row_groups_under_little_memory(files):
     files.logs({"schema": "n bigint, tags text[], x float8", "memory": "1MiB", "roll.idle": "1h",
                 "roll.records": 4000, "path": "{directory}/out/{key}/{partition}-{offset}.parquet"})
-    rows = [{"n": n, "tags": [str(n)] * (n % 7), "x": "NaN" if n % 5 else n} for n in range(40_000)]
+    rows = [{"n": n, "tags": [str(n)] * (n % 7), "x": "NaN" if n == 39_990 else n}
+            for n in range(40_000)]
     files.produce(*((f"k{row['n'] % 10}", row) for row in rows))
     for key in range(10):
         found = files.rows(f"k{key}", 4000)
@@ -360,6 +363,17 @@ def row_groups_under_little_memory(files):
             (row["n"], row["tags"]) for row in rows[key::10]]
         assert pyarrow.parquet.read_metadata(files.paths(f"k{key}")[0]).num_row_groups in (2, 3)
     check_statistics(files.paths("k0")[0])
+    assert files.duck("k0", "select n from files where isnan(x)") == [(39_990,)]
+    assert files.duck("k0", "select count(*) from files where x < 1e6") == [(3999,)]
+
+
+@scenario
+def first_record_is_corrected(files):
+    files.logs({"schema": "n int", "roll.records": 2})
+    files.produce({"n": 0.5}, *({"n": n} for n in range(1, 6)))
+    files.until(lambda: "is not an integer" in files.weir.page("/health"), "a bad record")
+    files.reload(files.files({"schema": "n float8", "roll.records": 2}, "events"))
+    assert sorted(row["n"] for row in files.rows("events", 6)) == [0.5, 1, 2, 3, 4, 5]
 
 
 @scenario

@@ -5,6 +5,7 @@
 #include <parquet/column_writer.h>
 #include <parquet/file_writer.h>
 
+#include <cmath>
 #include <cstring>
 
 #include "base/version.hpp"
@@ -133,6 +134,14 @@ constexpr void (*leaf_writers[])(pq::ColumnWriter&, const leaf_values&) = {
     write_leaf<pq::FloatWriter>,     write_leaf<pq::DoubleWriter>,
     write_leaf<pq::ByteArrayWriter>, write_leaf<pq::FixedLenByteArrayWriter>};
 
+template <class Real>
+bool has_nan(const leaf_values& leaf) {
+    Real value = 0;
+    for (std::size_t at = 0; at < leaf.values.size() && !std::isnan(value); at += sizeof(value))
+        read_value(&leaf.values[at], 0, value);
+    return std::isnan(value);
+}
+
 class string_stream final : public arrow::io::OutputStream {
   public:
     std::string* out = nullptr;  // null: the file is abandoned
@@ -159,6 +168,7 @@ class arrow_writer final : public writer {
     std::expected<void, std::string> write_row_group(const column_batch& rows,
                                                      std::string& out) override {
         return guarded(out, [&] {
+            omit_statistics_with_nan(rows);
             auto& group = *file_->AppendRowGroup();
             for (const auto& leaf : rows.leaves) {
                 auto& next = *group.NextColumn();
@@ -185,13 +195,24 @@ class arrow_writer final : public writer {
         return outcome;
     }
 
-    void open() {
+    // Minimum and maximum leave out NaN, so DuckDB would skip its rows. The library has no setting
+    // for one row group, but reads the file's properties again for each.
+    void omit_statistics_with_nan(const column_batch& rows) {
+        auto properties = usual_properties();
+        for (std::size_t index = 0; index < rows.leaves.size(); ++index) {
+            const auto& leaf = rows.leaves[index];
+            const auto& type = *file_->schema()->Column(static_cast<int>(index));
+            if ((type.physical_type() == pq::Type::FLOAT && has_nan<float>(leaf)) ||
+                (type.physical_type() == pq::Type::DOUBLE && has_nan<double>(leaf)))
+                properties.disable_statistics(type.path());
+        }
+        *file_->properties() = *properties.build();
+    }
+
+    pq::WriterProperties::Builder usual_properties() const {
         constexpr pq::Compression::type codecs[] = {pq::Compression::UNCOMPRESSED,
                                                     pq::Compression::SNAPPY, pq::Compression::GZIP,
                                                     pq::Compression::ZSTD};
-        pq::schema::NodeVector fields;
-        for (const auto& each : std::exchange(columns_, {}))
-            fields.push_back(node_of(each));
         pq::WriterProperties::Builder properties;
         // Arrow's allocator would keep freed memory apart from the program's.
         properties.memory_pool(arrow::system_memory_pool());
@@ -199,9 +220,16 @@ class arrow_writer final : public writer {
         // Each row group fills a dictionary in vain if a column's values do not repeat.
         properties.dictionary_pagesize_limit(dictionary_bytes_max);
         if (packing_ == codec::gzip) properties.compression_level(6);
+        return properties;
+    }
+
+    void open() {
+        pq::schema::NodeVector fields;
+        for (const auto& each : std::exchange(columns_, {}))
+            fields.push_back(node_of(each));
         const auto root = GroupNode::Make("schema", pq::Repetition::REQUIRED, fields);
         file_ = pq::ParquetFileWriter::Open(stream_, std::static_pointer_cast<GroupNode>(root),
-                                            properties.build());
+                                            usual_properties().build());
     }
 
     std::vector<column> columns_;

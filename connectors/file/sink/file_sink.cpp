@@ -521,8 +521,11 @@ result<> file_sink::append(const weir_record& record, weir_result& answer) {
         return take(record, answer);
     }
     of.taken = record.offset + 1;
-    if (verdict == sink_file::verdict::bad)
+    if (verdict == sink_file::verdict::bad) {
         refuse(of, record, std::string(into.file->reason()), answer);
+        // A file must not be named after a bad record, which may come again and begin another.
+        if (into.owner != nullptr && into.file->row_count() == 0) return finish(into);
+    }
     if (verdict != sink_file::verdict::added) return {};
     into.range.last = record.offset;
     into.touched_ms = now_ms_;
