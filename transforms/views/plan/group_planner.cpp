@@ -1,7 +1,6 @@
 #include "transforms/views/plan/group_planner.hpp"
 
 #include <algorithm>
-#include <map>
 
 #include "transforms/sql/functions/function_table.hpp"
 #include "transforms/views/plan/grouping_sets.hpp"
@@ -113,6 +112,15 @@ result<slot> group_planner::add_written_key(const sql::syntax_node& item) {
     const auto written = written_key(item, select_, tree_.names);
     if (!written) return std::unexpected(written.error());
     if (auto added = add_key(**written); !added) return std::unexpected(added.error());
+    const auto* first = written_keys_.try_emplace(last_key_, *written).first->second;
+    if (!is_in_set_) return last_key_;
+    if (!are_one_key(*first, **written, select_))
+        return refuse(item.at, "two keys of the grouping sets have the same expression; keep one");
+    // Every equal constant of the select would become null with it.
+    if (tree_.all.places[last_key_].origin == sets_ && reads_no_column(**written))
+        return refuse(item.at,
+                      "a constant cannot be rolled up; remove it from GROUP BY, or select it in a "
+                      "subquery");
     return last_key_;
 }
 

@@ -1,6 +1,8 @@
 // group_planner: GROUP BY and the aggregates of one select, as a node of the plan. Pure.
 #pragma once
 
+#include <map>
+
 #include "transforms/views/plan/select_tree.hpp"
 
 namespace weir::transforms::views {
@@ -42,6 +44,7 @@ class group_planner final : public sql::group_binder {
     plan_node** rows_;           // the input of both
     bool is_in_set_ = false;     // the keys that are added now are not in all sets
     slot last_key_ = no_slot;
+    std::map<slot, const sql::syntax_node*> written_keys_;
 };
 
 }  // namespace weir::transforms::views

@@ -39,7 +39,35 @@ set_list sets_of(const sql::syntax_node& item) {
     return out;
 }
 
+// A name may lack its qualifier.
+bool is_written_alike(const sql::syntax_node& left, const sql::syntax_node& right) {
+    if (sql::is_same_head(left, right))
+        return std::ranges::equal(left.arguments, right.arguments, is_written_alike);
+    return left.kind == sql::node_kind::column && right.kind == left.kind &&
+           left.names.back() == right.names.back() && left.names.size() != right.names.size();
+}
+
+bool is_repeated_output(const sql::syntax_node& key, const sql::select_statement& select) {
+    bool has_occurred = false;
+    for (const auto& each : select.outputs) {
+        if (&each.value == &key) return has_occurred;
+        has_occurred |= is_written_alike(each.value, key);
+    }
+    return false;
+}
+
 }  // namespace
+
+bool reads_no_column(const sql::syntax_node& key) {
+    return key.kind != sql::node_kind::column && !key.select &&
+           std::ranges::all_of(key.arguments, reads_no_column);
+}
+
+bool are_one_key(const sql::syntax_node& left, const sql::syntax_node& right,
+                 const sql::select_statement& select) {
+    return &left == &right || (is_written_alike(left, right) && !is_repeated_output(left, select) &&
+                               !is_repeated_output(right, select));
+}
 
 sql::result<set_list> expand_sets(const std::vector<sql::syntax_node>& items) {
     set_list out(1);
