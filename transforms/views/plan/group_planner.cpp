@@ -20,6 +20,12 @@ bool names_known_column(const sql::syntax_node& of, sql::from_scope& names) {
     });
 }
 
+bool reads_column(const sql::syntax_node& of, std::string_view name) {
+    if (of.kind == sql::node_kind::column) return of.names.back() == name && of.names.size() == 1;
+    return std::ranges::any_of(of.arguments,
+                               [name](const auto& each) { return reads_column(each, name); });
+}
+
 // FILTER protects the arguments from the rows that it rejects.
 expression only_if(expression condition, expression value) {
     if (value.kind == sql::expression_kind::column || value.is_constant()) return value;
@@ -50,7 +56,13 @@ void choose_method(aggregate_plan& of) {
 result<const sql::syntax_node*> written_key(const sql::syntax_node& item,
                                             const sql::select_statement& select,
                                             sql::from_scope& names) {
-    return names_known_column(item, names) ? &item : sql::referred(item, select, "GROUP BY");
+    if (names_known_column(item, names)) return &item;
+    const auto output = sql::referred(item, select, "GROUP BY");
+    // The columns may be unknown yet, but `coalesce(a, 'total') AS a` shows that `a` is one.
+    const bool is_label = output && item.kind == sql::node_kind::column &&
+                          std::ranges::any_of(select.group_by, is_grouping_set) &&
+                          reads_column(**output, item.names.back());
+    return is_label ? &item : output;
 }
 
 result<aggregate_plan> plan_aggregate(select_tree& tree, sql::aggregate_use use) {

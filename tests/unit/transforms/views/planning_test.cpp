@@ -51,6 +51,13 @@ TEST(planning, refuses_by_name_and_position) {
     }
 }
 
+TEST(planning, the_label_of_a_total_may_have_the_name_of_its_column) {
+    const auto made = make_transform(
+        {.sql = "SELECT CASE grouping(x) WHEN 1 THEN 0 ELSE x END AS x FROM a GROUP BY ROLLUP (x)",
+         .to = "out"});
+    EXPECT_TRUE(made) << made.error().front().reason;
+}
+
 TEST(planning, the_syntax_of_other_systems_gets_a_hint) {
     const std::pair<const char*, const char*> cases[] = {
         {"SELECT x FROM TABLE(TUMBLE(TABLE a, DESCRIPTOR(t), INTERVAL '1' MINUTE))", "tumble(ts"},
