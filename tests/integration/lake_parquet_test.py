@@ -272,6 +272,16 @@ def unwrapped_rows_and_their_deletes(files):
 
 
 @scenario
+def names_that_differ_in_case(files):
+    files.source('create table t(id int primary key, "_Offset" int, "Name" text, name text);'
+                 "insert into t values (1, 50, 'U', 'l')")
+    files.capture({"format": "exact"})
+    row, = files.rows("shop.public.t", 1)
+    assert (row["_Offset"], row["Name"], row["name"]) == (50, "U", "l") and "__offset" in row
+    files.until(lambda: "only in case" in files.weir.log(), "a warning")
+
+
+@scenario
 def unchanged_values_and_masks(files):
     files.source(LARGE + """create table t(id int primary key, n int, body bytea, secret text);
         insert into t values (1, 0, large(1)::bytea, 'private')""")

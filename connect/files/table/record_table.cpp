@@ -287,6 +287,20 @@ record_table::row_plan& record_table::plan_for(const record_shape& shape, file_c
     return plan;
 }
 
+void record_table::warn_of_names(const table_layout& layout) {
+    std::set<std::string> names;
+    for (std::size_t index = 0; index < layout.columns.size(); ++index) {
+        const auto& name = layout.columns[index].name;
+        if (layout.origins[index] < origin::member && name.starts_with("__"))
+            warn("rival " + name, "a member of the record has the name " + name.substr(1) +
+                                      ", so the sink's own column is named " + name);
+        if (!names.insert(base::lower(name)).second)
+            warn("case " + name, "column " + base::json::quoted(name) +
+                                     " differs from another only in case, so DuckDB and Spark "
+                                     "confuse them; rename one, or list the columns in schema");
+    }
+}
+
 void record_table::plan_columns(const record_shape& shape, const file_columns& columns,
                                 row_plan& plan) {
     value_source row;
@@ -294,6 +308,7 @@ void record_table::plan_columns(const record_shape& shape, const file_columns& c
         row = describe_row(*schema, options_.numeric).fields.source;
     }
     plan.omitted = shape.omitted();
+    warn_of_names(columns.layout);
     std::size_t leaf = 0;
     for (std::size_t index = 0; index < columns.layout.columns.size(); ++index) {
         const auto& to = columns.layout.columns[index];
@@ -301,13 +316,11 @@ void record_table::plan_columns(const record_shape& shape, const file_columns& c
         value_source source;
         const auto member = std::ranges::find(row.children, to.name, &value_source::name);
         if (from == origin::member && member != row.children.end()) source = *member;
-        if (!source.doubt.empty() && !(options_.schema && source.is == data::encoding::untyped))
+        // ExtractNewRecordState adds texts such as __deleted.
+        const bool needs_no_type = options_.schema || to.name.starts_with("__");
+        if (!source.doubt.empty() && !(needs_no_type && source.is == data::encoding::untyped))
             warn("doubt " + to.name,
                  "column " + base::json::quoted(to.name) + " " + std::string(source.doubt));
-        if (from < origin::member && to.name.starts_with("__"))
-            warn("rival " + to.name, "the record has a member " +
-                                         base::json::quoted(to.name.substr(1)) +
-                                         ", so the sink's own column is named " + to.name);
         if (from == origin::timestamp) source.is = data::encoding::timestamp_ms;
         plan.entries.push_back(
             {plan_column(to, from == origin::row ? row : source, leaf), from, index, index});

@@ -82,6 +82,7 @@ class record_table {
     weir_value without_placeholders(const weir_value& row);
     bool hides_unchanged(const table_layout& layout);
     weir_value key_object(const weir_record& record);
+    void warn_of_names(const table_layout& layout);
     void warn(const std::string& subject, std::string text);
 
     table_options options_;

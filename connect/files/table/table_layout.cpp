@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/text/ascii.hpp"
+
 namespace weir::connect::files {
 namespace {
 
@@ -32,12 +34,20 @@ void table_layout::add(column added, column_origin origin) {
         columns[index] = widened(columns[index], added);
         return;
     }
-    const auto rival = std::ranges::find(columns, added.name, &column::name);
-    if (rival != columns.end()) {
-        auto name = added.name;
-        while (std::ranges::find(columns, name, &column::name) != columns.end())
+    // Most readers ignore case. A member keeps its name, and a column of the sink gives way.
+    const auto find = [&](std::string_view name) {
+        return std::ranges::find_if(columns, [name](const column& each) {
+            return base::equals_ignoring_case(each.name, name);
+        });
+    };
+    const auto rival = find(added.name);
+    if (rival != columns.end() &&
+        (!is_member || origins[static_cast<std::size_t>(rival - columns.begin())] != origin)) {
+        auto& yielding = is_member ? rival->name : added.name;
+        auto name = yielding;
+        while (find(name) != columns.end())
             name.insert(0, "_");
-        (is_member ? rival->name : added.name) = std::move(name);
+        yielding = std::move(name);
     }
     columns.push_back(std::move(added));
     origins.push_back(origin);
