@@ -200,6 +200,11 @@ def unchanged_large_values(views):
         views.commit(*["update notes set n = n + 1 where id = 1"] * count)
         time, wanted = recorded(views, "select * from notes")
         assert bag(rows(views, "select * from notes", time)) == wanted
+    for change, values in (("add extra int", ", extra = 5"), ("drop extra", "")):
+        views.commit(f"alter table notes {change}",
+                     f"update notes set n = n + 1{values} where id = 1")
+        time, wanted = recorded(views, "select * from notes")
+        assert bag(rows(views, "select * from notes", time)) == wanted
     views.commit("update notes set id = 11 where id = 1", "delete from notes where id = 11")
     time, wanted = recorded(views, "select * from notes where id = 2")
     assert bag(rows(views, "select * from notes where id = 2", time)) == wanted

@@ -53,11 +53,14 @@ input_record view_run::decode(const partition_state& from, const data::topic_rec
     auto& memory = state.context.memory;
     const auto& input = state.inputs[from.input];
     const auto& value = decoder_.decode(record, memory);
-    // A query takes its types from the record that it has inspected.
+    // A query takes its types from the record that it has inspected. That is not the newest one if
+    // those omit TOAST values.
+    const bool keeps_types =
+        definition_.options.is_query && !input.tracker.is_newer_change(record.timestamp_ms);
     return {
         value,
         from.is_stream && !input.is_empty() ? nullptr : decoder_.key_columns(*value.record, memory),
-        record.offset < from.seen_offset || definition_.options.is_query};
+        record.offset < from.seen_offset || keeps_types};
 }
 
 // False: the record is to be skipped.

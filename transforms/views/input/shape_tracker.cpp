@@ -140,6 +140,16 @@ bool shape_tracker::take_schema(const sql::schema_pointer& schema, bool keeps_co
     auto merged = std::make_shared<sql::row_schema>(*schema);
     if (shape.schema && (keeps_columns || !schema->omitted.empty())) {
         auto& columns = merged->columns = shape.schema->columns;
+        const auto is_known = [&](const auto& name) {
+            return column_named(columns, name) != nullptr;
+        };
+        // An unknown name may be the new one of any column.
+        if (!keeps_columns && std::ranges::all_of(schema->omitted, is_known)) {
+            std::erase_if(columns, [&](const data::typed_column& each) {
+                return column_named(schema->columns, each.name) == nullptr &&
+                       !has_name(schema->omitted, each.name);
+            });
+        }
         for (const auto& each : schema->columns) {
             const auto same = std::ranges::find(columns, each.name, &data::typed_column::name);
             (same == columns.end() ? columns.emplace_back() : *same) = each;

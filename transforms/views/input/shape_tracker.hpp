@@ -44,6 +44,9 @@ class shape_tracker {
     bool fits_key(const input_record& record);
     // Whether it was written before the records that gave the shape.
     bool is_outdated(const input_record& record) const;
+    bool is_newer_change(std::int64_t time_ms) const {
+        return is_captured && shape.kind == input_kind::table && time_ms > newest_ms_;
+    }
 
     column_history history;
     input_shape shape;
