@@ -16,10 +16,9 @@ void sink_figures::report(const sdk::host& host) const {
     host.counter("weir_file_sink_fields_left_out_total",
                  "Fields omitted from CSV rows because they have no column.",
                  static_cast<double>(omitted_fields));
-    if (!unfit_values) return;
     host.counter("weir_file_sink_unfit_values_total",
                  "Values that were replaced by the nearest one that their Parquet column holds.",
-                 static_cast<double>(*unfit_values));
+                 static_cast<double>(unfit_values));
 }
 
 }  // namespace weir::connectors::file::sink

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 
 #include "connect/sdk/host.hpp"
 
@@ -14,7 +13,7 @@ struct sink_figures {
     std::uint64_t written_bytes = 0;
     std::uint64_t skipped_records = 0;
     std::uint64_t omitted_fields = 0;
-    std::optional<std::uint64_t> unfit_values;  // only of Parquet
+    std::uint64_t unfit_values = 0;
 
     void report(const sdk::host& host) const;
 };
