@@ -14,7 +14,7 @@ namespace {
 
 using kind = column_kind;
 
-// The first names of a kind begin with the one that messages use.
+// Messages use the first name that is listed for a kind.
 constexpr std::pair<kind, std::string_view> type_names[] = {
     {kind::boolean, "boolean,bool"},
     {kind::int32, "integer,int,int4,smallint,int2"},

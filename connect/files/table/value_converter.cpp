@@ -119,7 +119,7 @@ moment moment_of_count(std::int64_t count, encoding is) {
     return {.us = int128{count} * unit_us};
 }
 
-// A date is the one that is written, whatever the offset.
+// For a date column, the time of day and the UTC offset are ignored.
 std::optional<moment> moment_of_text(std::string_view text, bool is_date) {
     if (const auto infinity = base::infinity_of(text))
         return moment{.infinite_sign = *infinity > 0 ? 1 : -1};

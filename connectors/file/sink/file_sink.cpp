@@ -317,7 +317,7 @@ result<bool> file_sink::is_finished_already(const weir_record& record) {
     auto& before = at_.to->before;
     while (!before.empty() && record.offset > before.front().last)
         before.erase(before.begin());
-    // A file that has a corrected record overlaps the one that refused it.
+    // Ranges can overlap, because a later file may contain a record that an earlier one refused.
     auto found = before.begin();
     for (;; ++found) {
         if (found == before.end() || record.offset < found->first) return false;

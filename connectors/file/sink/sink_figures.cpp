@@ -17,7 +17,7 @@ void sink_figures::report(const sdk::host& host) const {
                  "Fields omitted from CSV rows because they have no column.",
                  static_cast<double>(omitted_fields));
     host.counter("weir_file_sink_unfit_values_total",
-                 "Values that were replaced by the nearest one that their Parquet column holds.",
+                 "Values that did not fit their Parquet column and were approximated.",
                  static_cast<double>(unfit_values));
 }
 

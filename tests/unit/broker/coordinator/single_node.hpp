@@ -17,7 +17,7 @@ inline std::unique_ptr<replication::replica_manager> single_node(io::shard& shar
         std::make_shared<replication::recovered_checkpoints>());
 }
 
-// Creates a topic with one partition, in place of one that has the same name.
+// Creates a topic with one partition. It replaces an existing topic of that name.
 inline void create_topic(replication::replica_manager& replicas, const std::string& name,
                          topic_id id) {
     auto image = std::make_shared<controller::metadata_image>(replicas.image());
