@@ -1,6 +1,6 @@
 """Goal: errors of rows, edited SQL, altered tables, lost input and state_max give no wrong row.
 Method: cause each in a running pipeline, and compare the view with Postgres after the remedy."""
-from sync_pair import full_scenario, scenario
+from sync_pair import LARGE, full_scenario, scenario
 from views_pipeline import main
 from views_shop import ITEMS, QUERIES, SUMS, Shop
 
@@ -245,6 +245,20 @@ def renamed_columns_in_exact_format(views):
     views.agree()
     views.crash_weir()
     views.commit("delete from items where id = 2")
+
+
+@full_scenario
+def renamed_large_column(views):
+    views.source(LARGE + ITEMS + "alter table items add doc text; update items set doc = large(id)")
+    views.capture = {"format": "exact"}
+    views.add("whole", "id", "select * from items order by id limit 9")
+    views.run()
+    views.agree()
+    views.source("alter table items rename doc to body; update items set n = 7 where id = 1")
+    views.agree()
+    views.source("alter table items rename body to old; alter table items add body text;"
+                 "update items set n = n + 1")
+    views.agree()
 
 
 @full_scenario

@@ -143,7 +143,12 @@ bool shape_tracker::take_schema(const sql::schema_pointer& schema, bool keeps_co
         const auto is_known = [&](const auto& name) {
             return column_named(columns, name) != nullptr;
         };
-        // An unknown name may be the new one of any column.
+        for (const auto& name : schema->omitted) {
+            const auto* former = is_known(name) ? nullptr : history.find(columns, name);
+            if (former != nullptr)
+                columns[static_cast<std::size_t>(former - columns.data())].name = name;
+        }
+        // Without a definition, an unknown name may be the new one of any column.
         if (!keeps_columns && std::ranges::all_of(schema->omitted, is_known)) {
             std::erase_if(columns, [&](const data::typed_column& each) {
                 return column_named(schema->columns, each.name) == nullptr &&
