@@ -272,6 +272,17 @@ def unwrapped_rows_and_their_deletes(files):
 
 
 @scenario
+def tombstones_before_typed_rows(files):
+    files.logs({})
+    files.produce(("1", None))
+    assert files.rows("events", 1)[0]["_op"] == "d"
+    schema = {"type": "struct", "fields": [{"field": "n", "type": "int32"}]}
+    files.produce(("2", {"schema": schema, "payload": {"n": 5}}))
+    assert "_value" not in files.tables("events", 2)[1].column_names
+    files.has_state("events", "n", "select 5")
+
+
+@scenario
 def names_that_differ_in_case(files):
     files.source('create table t(id int primary key, "_Offset" int, "Name" text, name text);'
                  "insert into t values (1, 50, 'U', 'l')")

@@ -39,6 +39,9 @@ struct column {
     bool operator==(const column&) const = default;
 };
 
+inline bool is_number(const column& of) {
+    return of.kind >= column_kind::int32 && of.kind <= column_kind::decimal;
+}
 column list_of(column element);
 // The column for Postgres's numeric(P,S), whose scale may be negative or above the precision.
 // Its precision may exceed precision_max.

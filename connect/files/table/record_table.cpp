@@ -100,6 +100,7 @@ struct record_table::file_columns {
     std::size_t leaf_count = 0;
     std::vector<char> was_found;  // by column: whether a row has had the member
     bool has_rows = false;
+    bool is_guess = false;  // made for a tombstone, before any row of its topic
     std::map<record_shape, row_plan> plans;
 
     explicit file_columns(table_layout given)
@@ -219,6 +220,9 @@ table_layout record_table::wanted_layout(const record_shape& shape, const table_
         if (options_.fields.empty())
             out.add_record_columns({origin::topic, origin::partition, origin::offset,
                                     origin::timestamp, origin::key, origin::value});
+        // The topic's rows may turn out to be typed, and their readers look for deletes in _op.
+        if (options_.fields.empty() && shape.kind == record_kind::tombstone && known == nullptr)
+            out.add_record_columns({origin::operation});
         return out;
     }
     if (shape.has_row()) {
@@ -251,16 +255,20 @@ record_table::columns_pointer record_table::columns_for(const weir_record& recor
     const bool is_first_row = !topic.has_complete_row && !is_premature(record);
     topic.has_complete_row |= is_first_row;
     const bool reorders = is_first_row && options_.separates_topics;
+    if (shared && shared->is_guess && shape.kind != record_kind::tombstone) shared = nullptr;
+    const bool is_guess = !shared && shape.kind == record_kind::tombstone;
     if (shared && !reorders && plan_for(shape, *shared).fits) return shared;
     auto layout = wanted_layout(shape, shared ? &shared->layout : nullptr);
-    const bool is_guess = shared && reorders && !shared->layout.has_members();
-    if (shared && !is_guess && shared->layout.columns.size() <= carried_columns_max) {
+    const bool is_replaced = shared && reorders && !shared->layout.has_members();
+    if (shared && !is_replaced && shared->layout.columns.size() <= carried_columns_max) {
         auto earlier = shared->layout;
         // The first complete row has the columns in their true order.
         if (!is_first_row) std::swap(layout, earlier);
         layout.add_all(earlier);
     }
-    return shared = std::make_shared<file_columns>(std::move(layout));
+    shared = std::make_shared<file_columns>(std::move(layout));
+    shared->is_guess = is_guess;
+    return shared;
 }
 
 record_table::row_plan& record_table::plan_for(const record_shape& shape, file_columns& columns) {
@@ -270,7 +278,7 @@ record_table::row_plan& record_table::plan_for(const record_shape& shape, file_c
     const auto& layout = columns.layout;
     if (!options_.schema) {
         auto needed = layout;
-        needed.add_all(wanted_layout(shape, &layout));
+        needed.add_all(wanted_layout(shape, columns.is_guess ? nullptr : &layout));
         plan.fits = needed == layout;
     }
     plan.columns = &columns;
@@ -321,7 +329,7 @@ void record_table::plan_columns(const record_shape& shape, const file_columns& c
         if (!source.doubt.empty() && !(needs_no_type && source.is == data::encoding::untyped))
             warn("doubt " + to.name,
                  "column " + base::json::quoted(to.name) + " " + std::string(source.doubt));
-        if (from == origin::timestamp) source.is = data::encoding::timestamp_ms;
+        if (from == origin::timestamp && !is_number(to)) source.is = data::encoding::timestamp_ms;
         plan.entries.push_back(
             {plan_column(to, from == origin::row ? row : source, leaf), from, index, index});
         leaf = plan.entries.back().plan.end_leaf;

@@ -13,6 +13,8 @@ void plan_children(column_plan& plan, const value_source& from) {
     const auto kind = plan.to->kind;
     const bool repeats = kind != column_kind::record;
     plan.from = {.is = from.is, .scale = from.scale, .is_exact = from.is_exact};
+    // A nested value that is written as JSON needs the types of its parts.
+    if (plan.to->children.empty()) plan.from = from;
     plan.end_leaf = plan.first_leaf + (plan.to->children.empty() ? 1 : 0);
     for (const auto& each : plan.to->children) {
         const auto source = std::ranges::find(from.children, each.name, &value_source::name);

@@ -9,7 +9,7 @@ namespace weir::connect::files {
 // How to write the values of one source to a column, which must outlive it.
 struct column_plan {
     const column* to = nullptr;
-    value_source from;  // without children
+    value_source from;  // has children only if `to` has none
     std::size_t first_leaf = 0;
     std::size_t end_leaf = 0;
     std::uint8_t null_level = 0;  // the definition level of a null

@@ -75,7 +75,7 @@ class row_describer {
             is.kind = column_kind::timestamptz;
         if (is.kind == column_kind::decimal) is = decimal(name, type, digits);
         return {type.is_array ? list_of(std::move(is)) : std::move(is),
-                {.is = type.is, .scale = type.scale}};
+                {.is = type.is, .scale = type.scale, .is_array = type.is_array}};
     }
 
     column decimal(std::string_view name, const data::column_type& type, std::string_view digits) {
@@ -106,6 +106,7 @@ class row_describer {
         if (of.type == WEIR_ARRAY && of.item != nullptr)
             add(column_kind::list, "element", *of.item);
         if (of.type == WEIR_MAP && of.key != nullptr && of.item != nullptr) {
+            out.source.is_map = true;
             add(column_kind::map, "key", *of.key);
             add(column_kind::map, "value", *of.item);
             if (auto& key = out.is.children.front(); !key.children.empty()) key = {.name = "key"};

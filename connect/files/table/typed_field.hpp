@@ -10,6 +10,8 @@ struct value_source {
     std::string name = {};
     data::encoding is = data::encoding::untyped;  // of an array: that of its elements
     std::int16_t scale = 0;
+    bool is_array = false;
+    bool is_map = false;
     bool is_exact = false;        // a string is Postgres's text
     std::string_view doubt = {};  // how its values differ from those in the database
     // As in `column`. An array that `is` describes has none.

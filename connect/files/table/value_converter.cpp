@@ -4,6 +4,7 @@
 #include <array>
 #include <limits>
 
+#include "base/json/escape.hpp"
 #include "base/text/ascii.hpp"
 #include "base/text/base64.hpp"
 #include "base/text/numbers.hpp"
@@ -133,6 +134,9 @@ std::optional<moment> moment_of_text(std::string_view text, bool is_date) {
 
 value_fit value_converter::append(const weir_value& value, const value_source& from,
                                   const column& to, std::string& out) {
+    // The unit of the number that encodes it depends on the source's settings.
+    if (is_number(to) && is_one_of(from.is, "dpqrPQRv"))
+        return fail("is a date, time or interval; convert it in SQL, as with extract()");
     switch (to.kind) {
         case column_kind::boolean:
             return append_boolean(value, out);
@@ -262,16 +266,49 @@ value_fit value_converter::append_string(const weir_value& value, const value_so
             why_ = "is not UTF-8";
             return value_fit::nearest;
         }
-    } else if (is_json && from.is != encoding::json_text) {
-        scratch_.clear();
-        append_json(scratch_, value);
-        text = scratch_;
+    } else if (is_json && from.is_array && value.kind == WEIR_STRING) {
+        return fail("is an array with other bounds or types; declare it as an array or as text");
+    } else if (is_json || value.kind == WEIR_ARRAY || !from.children.empty()) {
+        json_.clear();
+        if (append_decoded_json(value, from)) text = json_;
     } else {
         text = postgres_text(value, from);
     }
     if (!text) return fail("does not have the encoding of its type");
     put_sized(*text, out);
     return value_fit::exact;
+}
+
+// Like Postgres's to_jsonb(): decimals are numbers, and dates and bytes are text.
+bool value_converter::append_decoded_json(const weir_value& value, const value_source& from) {
+    const auto part = [&](std::string_view name) -> const value_source& {
+        const auto found = std::ranges::find(from.children, name, &value_source::name);
+        return found == from.children.end() ? from : *found;
+    };
+    const bool is_object = value.kind == WEIR_MAP && !from.children.empty();
+    if (is_object || value.kind == WEIR_ARRAY) {
+        const auto items = data::items(value);
+        json_ += is_object ? '{' : '[';
+        for (std::size_t at = 0; at < items.size(); ++at) {
+            if (at > 0) json_ += ',';
+            auto name = is_object ? data::text(items[at]) : "element";
+            if (is_object && from.is_map) name = "value";
+            if (is_object) (json_ += base::json::quoted(data::text(items[at++]))) += ':';
+            if (!append_decoded_json(items[at], part(name))) return false;
+        }
+        json_ += is_object ? '}' : ']';
+        return true;
+    }
+    const bool is_document = from.is == encoding::json_text && value.kind == WEIR_STRING;
+    if (data::is_null(value) || !(is_document || is_one_of(from.is, "nNmMdpqrPQRvyxBY"))) {
+        append_json(json_, value);
+        return true;
+    }
+    const auto text = postgres_text(value, from);
+    if (!text) return false;
+    const bool is_bare = is_document || (is_one_of(from.is, "nNmM") && scaled(*text, 0));
+    json_ += is_bare ? std::string(*text) : base::json::quoted(*text);
+    return true;
 }
 
 value_fit value_converter::append_binary(const weir_value& value, const value_source& from,

@@ -36,6 +36,7 @@ class value_converter {
     value_fit append_string(const weir_value& value, const value_source& from, const column& to,
                             std::string& out);
     value_fit append_binary(const weir_value& value, const value_source& from, std::string& out);
+    bool append_decoded_json(const weir_value& value, const value_source& from);  // to `json_`
 
     // The results view the value or `scratch_`.
     std::optional<std::string_view> number_text(const weir_value& value, const value_source& from);
@@ -50,6 +51,7 @@ class value_converter {
     }
 
     std::string scratch_;
+    std::string json_;
     std::string_view why_;
 };
 

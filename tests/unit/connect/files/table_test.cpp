@@ -118,6 +118,24 @@ TEST(value_converter, reads_times_in_every_encoding) {
               base::parse_iso_moment("-0043-03-15Z")->days);
 }
 
+TEST(value_converter, decodes_values_for_json_and_refuses_times_as_numbers) {
+    const weir_value days[] = {data::make_text(WEIR_JSON, "19783"), data::make_null()};
+    const weir_value members[] = {data::make_string("price"), data::make_string("BNI="),
+                                  data::make_string("days"), data::make_array(days)};
+    const value_source price{.name = "price", .is = encoding::decimal, .scale = 2};
+    const value_source dates{.name = "days", .is = encoding::date, .is_array = true};
+    const auto text_of = [](const weir_value& value, const value_source& from, const char* type) {
+        std::string out;
+        value_converter().append(value, from, type_of(type), out);
+        return out.empty() ? "refused" : out.substr(4);
+    };
+    EXPECT_EQ(text_of(members[1], price, "jsonb"), "12.34");
+    EXPECT_EQ(text_of(members[3], dates, "text"), R"(["2024-03-01",null])");
+    EXPECT_EQ(text_of(data::make_map(members), {.children = {price, dates}}, "jsonb"),
+              R"({"price":12.34,"days":["2024-03-01",null]})");
+    EXPECT_EQ(text_of(days[0], {.is = encoding::date}, "bigint"), "refused");
+}
+
 TEST(value_converter, writes_intervals_as_postgres_does) {
     const std::pair<const char*, const char*> cases[] = {
         {"P1Y2M3DT4H5M6.5S", "1 year 2 mons 3 days 04:05:06.5"},
