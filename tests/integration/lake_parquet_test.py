@@ -15,6 +15,7 @@ from lake_python import peer
 # isort: split
 import duckdb
 import pyarrow.parquet
+from confluent_kafka.admin import AdminClient, NewPartitions
 
 from node import WEIR
 from postgres_capture import component
@@ -57,10 +58,11 @@ TEXTS = [
 ]
 
 
-def current_rows():
+def current_rows(key):
     """The manual's query."""
     manual = pathlib.Path(__file__).parents[2] / "docs/LAKE.md"
     query = manual.read_text().split("```sql")[1].split("```")[0]
+    query = query.replace("BY id", f"BY {key}")
     return query.replace("'out/shop.public.orders/*.parquet'", "files")
 
 
@@ -108,9 +110,9 @@ class Files(Sync):
         connection = duckdb.connect(config={"autoinstall_known_extensions": False})
         return connection.sql(query.replace("files", f"'{files}'")).fetchall()
 
-    def has_state(self, topic, columns, query):
+    def has_state(self, topic, columns, query, key="id"):
         """Waits until the latest changes in the files are the rows of the query."""
-        latest = f"select {columns} from ({current_rows()}) order by 1"
+        latest = f"select {columns} from ({current_rows(key)}) order by 1"
         self.until(lambda: self.paths(topic) and self.duck(topic, latest) == self.source(query),
                    f"the rows of {query}")
 
@@ -239,7 +241,8 @@ def changes_and_views(files):
         insert into t values (4, '2026-01-03', 'd')""")
     files.weir.start()
     files.has_state("shop.public.t", "id, day", "select id, day from t order by 1")
-    files.has_state("shop.days", "day, n", "select day, count(*) from t group by 1 order by 1")
+    files.has_state("shop.days", "day, n", "select day, count(*) from t group by 1 order by 1",
+                    "day")
     assert [(row["_op"], row["id"], row["_unchanged"]) for row in files.rows("shop.public.t", 6)][
         3:] == [("u", 1, ["body"]), ("d", 2, None), ("c", 4, None)]
     assert files.duck("shop.days", "select day from files where _op = 'd'") == [
@@ -250,7 +253,7 @@ def changes_and_views(files):
     *_, before, after = files.tables("shop.public.t", 9)
     assert after.column_names == [*before.column_names, "extra"]
     assert after["_op"].to_pylist() == ["c", "t"]
-    files.has_state("shop.days", "day, n", "select day, count(*) from t group by 1")
+    files.has_state("shop.days", "day, n", "select day, count(*) from t group by 1", "day")
     files.source("insert into t values (7, '2026-01-04')")
     files.has_state("shop.public.t", "id, day", "select id, day from t")
 
@@ -279,7 +282,28 @@ def tombstones_before_typed_rows(files):
     schema = {"type": "struct", "fields": [{"field": "n", "type": "int32"}]}
     files.produce(("2", {"schema": schema, "payload": {"n": 5}}))
     assert "_value" not in files.tables("events", 2)[1].column_names
-    files.has_state("events", "n", "select 5")
+    files.has_state("events", "n", "select 5", "_key")
+
+
+@scenario
+def keys_that_change_their_text_and_partition(files):
+    files.source("create table t (id timestamp primary key, n int);"
+                 "insert into t select '2026-01-01'::date + g, g from generate_series(1, 9) g")
+    files.capture({"format": "exact"})
+    files.rows("shop.public.t", 9)
+    admin = AdminClient({"bootstrap.servers": files.weir.address, "log_level": 0})
+    admin.create_partitions([NewPartitions("shop.public.t", 3)])["shop.public.t"].result()
+    files.crash_weir()
+    files.source("set timezone = 'UTC'; alter table t alter id type timestamptz;"
+                 "delete from t where n = 1; update t set n = n + 10")
+    files.has_state("shop.public.t", "n", "select n from t order by 1")
+
+
+@scenario
+def placeholders_in_untyped_rows(files):
+    files.logs({"schema": "n int, doc text, _unchanged text[]"})
+    files.produce({"n": 1, "doc": "__debezium_unavailable_value"})
+    assert files.rows("events", 1) == [{"n": 1, "doc": None, "_unchanged": ["doc"]}]
 
 
 @scenario

@@ -53,6 +53,14 @@ std::string_view key_bytes(const weir_record& record) {
     return record.key.kind == WEIR_BYTES ? data::text(record.key) : "";
 }
 
+// Describes both a row and a change event of such rows.
+value_source with_envelope(const value_source& row) {
+    auto out = row;
+    for (const auto* name : {"before", "after"})
+        out.children.emplace_back(row).name = name;
+    return out;
+}
+
 // Rows nearly always have their members in the same order, so `hint` follows them.
 const weir_value* find_member(const weir_value& row, std::string_view name, std::size_t& hint) {
     const auto is_at = [&](std::size_t at) {
@@ -76,7 +84,7 @@ struct record_table::record_shape {
     auto operator<=>(const record_shape&) const = default;
     bool has_row() const { return kind < record_kind::rowless; }
     std::vector<std::string_view> omitted() const {
-        return omitted_columns(has_row() ? schema : nullptr);
+        return omitted_columns(kind < record_kind::removal ? schema : nullptr);
     }
 };
 
@@ -137,8 +145,10 @@ record_table::record_shape record_table::shape_of(const weir_record& record) {
     if (!out.has_row()) out.schema = state_of(record).latest_schema;
     out.is_deletable = out.kind == record_kind::row && options_.writes_tombstones &&
                        options_.fields.empty() && !data::is_null(record.key);
-    if (form.is_event() ? form.op() == 'r' || !out.has_row() : out.kind != record_kind::row)
-        return out;
+    // A converter without schemas drops the types of unwrapped rows, but not their placeholders.
+    const bool is_row = out.kind == record_kind::row || out.kind == record_kind::untyped;
+    if (form.is_event() ? form.op() == 'r' || !out.has_row() : !is_row) return out;
+    if (out.kind == record_kind::untyped && !options_.schema) return out;
     if (std::exchange(placeholder_schema_, out.schema) != out.schema) {
         const auto text = out.schema == nullptr
                               ? std::nullopt
@@ -330,8 +340,9 @@ void record_table::plan_columns(const record_shape& shape, const file_columns& c
             warn("doubt " + to.name,
                  "column " + base::json::quoted(to.name) + " " + std::string(source.doubt));
         if (from == origin::timestamp && !is_number(to)) source.is = data::encoding::timestamp_ms;
-        plan.entries.push_back(
-            {plan_column(to, from == origin::row ? row : source, leaf), from, index, index});
+        if (from == origin::row) source = row;
+        if (from == origin::value) source = with_envelope(row);
+        plan.entries.push_back({plan_column(to, source, leaf), from, index, index});
         leaf = plan.entries.back().plan.end_leaf;
     }
 }

@@ -75,7 +75,10 @@ class row_describer {
             is.kind = column_kind::timestamptz;
         if (is.kind == column_kind::decimal) is = decimal(name, type, digits);
         return {type.is_array ? list_of(std::move(is)) : std::move(is),
-                {.is = type.is, .scale = type.scale, .is_array = type.is_array}};
+                {.is = type.is,
+                 .scale = type.scale,
+                 .is_array = type.is_array,
+                 .is_instant = type.differs == data::caveat::instant}};
     }
 
     column decimal(std::string_view name, const data::column_type& type, std::string_view digits) {

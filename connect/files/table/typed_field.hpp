@@ -12,6 +12,7 @@ struct value_source {
     std::int16_t scale = 0;
     bool is_array = false;
     bool is_map = false;
+    bool is_instant = false;      // a count of the timestamp is in UTC
     bool is_exact = false;        // a string is Postgres's text
     std::string_view doubt = {};  // how its values differ from those in the database
     // As in `column`. An array that `is` describes has none.

@@ -270,7 +270,7 @@ value_fit value_converter::append_string(const weir_value& value, const value_so
         return fail("is an array with other bounds or types; declare it as an array or as text");
     } else if (is_json || value.kind == WEIR_ARRAY || !from.children.empty()) {
         json_.clear();
-        if (append_decoded_json(value, from)) text = json_;
+        if (append_decoded_json(value, from, false)) text = json_;
     } else {
         text = postgres_text(value, from);
     }
@@ -280,7 +280,8 @@ value_fit value_converter::append_string(const weir_value& value, const value_so
 }
 
 // Like Postgres's to_jsonb(): decimals are numbers, and dates and bytes are text.
-bool value_converter::append_decoded_json(const weir_value& value, const value_source& from) {
+bool value_converter::append_decoded_json(const weir_value& value, const value_source& from,
+                                          bool is_pair) {
     const auto part = [&](std::string_view name) -> const value_source& {
         const auto found = std::ranges::find(from.children, name, &value_source::name);
         return found == from.children.end() ? from : *found;
@@ -293,8 +294,11 @@ bool value_converter::append_decoded_json(const weir_value& value, const value_s
             if (at > 0) json_ += ',';
             auto name = is_object ? data::text(items[at]) : "element";
             if (is_object && from.is_map) name = "value";
+            // A map whose keys are not strings is an array of pairs.
+            if (!is_object && from.is_map && is_pair) name = at == 0 ? "key" : "value";
             if (is_object) (json_ += base::json::quoted(data::text(items[at++]))) += ':';
-            if (!append_decoded_json(items[at], part(name))) return false;
+            if (!append_decoded_json(items[at], part(name), from.is_map && name == "element"))
+                return false;
         }
         json_ += is_object ? '}' : ']';
         return true;
@@ -394,7 +398,11 @@ std::optional<std::string_view> value_converter::postgres_text(const weir_value&
         return data::text(value);
     if (value.kind != WEIR_ARRAY) {
         if (is_one_of(from.is, "nNmM")) return number_text(value, from);
-        if (is_one_of(from.is, "dpqrPQRv")) return time_text(value, from.is);
+        if (is_one_of(from.is, "dpqrPQRv")) {
+            const auto text = time_text(value, from.is);
+            const bool lacks_zone = from.is_instant && value.kind != WEIR_STRING;
+            return lacks_zone && text == scratch_ ? std::string_view(scratch_ += 'Z') : text;
+        }
         if (is_one_of(from.is, "yxBY")) {
             const auto bytes = bytes_of(value, from.is);
             if (!bytes) return std::nullopt;

@@ -36,7 +36,8 @@ class value_converter {
     value_fit append_string(const weir_value& value, const value_source& from, const column& to,
                             std::string& out);
     value_fit append_binary(const weir_value& value, const value_source& from, std::string& out);
-    bool append_decoded_json(const weir_value& value, const value_source& from);  // to `json_`
+    // Appends to `json_`.
+    bool append_decoded_json(const weir_value& value, const value_source& from, bool is_pair);
 
     // The results view the value or `scratch_`.
     std::optional<std::string_view> number_text(const weir_value& value, const value_source& from);

@@ -133,6 +133,13 @@ TEST(value_converter, decodes_values_for_json_and_refuses_times_as_numbers) {
     EXPECT_EQ(text_of(members[3], dates, "text"), R"(["2024-03-01",null])");
     EXPECT_EQ(text_of(data::make_map(members), {.children = {price, dates}}, "jsonb"),
               R"({"price":12.34,"days":["2024-03-01",null]})");
+    const weir_value pair[] = {days[0], members[1]};
+    const weir_value pairs[] = {data::make_array(pair)};
+    value_source map{.is_map = true, .children = {{.name = "key"}, price}};
+    map.children[1].name = "value";
+    EXPECT_EQ(text_of(data::make_array(pairs), map, "jsonb"), "[[19783,12.34]]");
+    EXPECT_EQ(text_of(days[0], {.is = encoding::timestamp_ms, .is_instant = true}, "text"),
+              "1970-01-01T00:00:19.783Z");
     EXPECT_EQ(text_of(days[0], {.is = encoding::date}, "bigint"), "refused");
 }
 
