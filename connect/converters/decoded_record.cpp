@@ -98,13 +98,17 @@ void value_decoder::start_batch() {
 }
 
 // What is not a JSON object comes back as a string.
-data::value value_decoder::parse(std::string_view text, data::arena& memory) {
+data::value value_decoder::parse(std::string_view text, std::string_view header,
+                                 data::arena& memory) {
     if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
     const auto begin = text.starts_with('{') ? 0 : text.find_first_not_of(base::c_whitespace);
     out_.is_blank = begin == text.npos;
     if (out_.is_blank || text[begin] != '{' || input_ == stream_input::text)
         return data::make_string(text);
-    const bool unwraps = input_ != stream_input::json;
+    // A row may have the names of Connect's envelope. An envelope around it lists them as fields.
+    const bool is_row =
+        data::has_envelope_columns(header) && !text.contains(R"("field":"payload")");
+    const bool unwraps = input_ != stream_input::json && !is_row;
     // A schema is most of its record: it is skipped, not parsed.
     if (unwraps && text.starts_with(R"({"schema":{)")) {
         const auto envelope = reader_.read_envelope(text, memory);
@@ -174,7 +178,7 @@ const decoded_record& value_decoder::take_value(data::arena& memory) {
     const auto* typed = out_.typed_value;
     const auto header = types_header_of(record);
     const auto value = typed != nullptr ? json_tree_of(*typed, memory)
-                       : record.value   ? parse(*record.value, memory)
+                       : record.value   ? parse(*record.value, header, memory)
                                         : data::make_null();
     if (value.kind == WEIR_MAP) {
         take_object(value, header, memory);
@@ -322,7 +326,13 @@ const data::value* value_decoder::key_columns(const data::topic_record& record,
     if (!record.key || !record.key->starts_with('{')) return nullptr;
     const auto key = reader_.read(*record.key, memory, json_numbers::raw);
     if (!key) return nullptr;
-    return has_envelope(*key) ? member_of_kind(*key, "payload", WEIR_MAP) : kept_json(*key, memory);
+    if (!has_envelope(*key)) return kept_json(*key, memory);
+    // A view writes no envelope without a schema, so these are its columns.
+    const auto role = data::role_in(types_header_of(record));
+    const bool is_of_view = role && data::is_view_role(*role);
+    if (is_of_view && data::is_null(*data::find_field(*key, "schema")))
+        return kept_json(*key, memory);
+    return member_of_kind(*key, "payload", WEIR_MAP);
 }
 
 }  // namespace weir::connect::converters

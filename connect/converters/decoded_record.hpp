@@ -83,7 +83,7 @@ class value_decoder {
     void take_avro(const avro_record& read);
     const decoded_record& take_value(data::arena& memory);
     void clear_fill_values(data::arena& memory);
-    data::value parse(std::string_view text, data::arena& memory);
+    data::value parse(std::string_view text, std::string_view header, data::arena& memory);
     void take_line(data::value value, data::arena& memory);
     void take_object(const data::value& value, std::string_view header, data::arena& memory);
     bool is_event(const data::value& value) const;

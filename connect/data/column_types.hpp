@@ -178,6 +178,8 @@ bool is_captured_table(const schema& of);
 std::vector<std::string> write_types_headers(const row_types& types);
 // `captured` for version 1; nothing if the header has an unknown version or role.
 std::optional<record_role> role_in(std::string_view header);
+// Whether the header is that of a row with only the columns `schema` and `payload`.
+bool has_envelope_columns(std::string_view header);
 // Takes the names from `row`, a JSON object. Nothing if the header does not describe this row.
 std::optional<row_types> read_types_header(std::string_view header, const value& row);
 

@@ -153,4 +153,11 @@ std::optional<row_types> read_types_header(std::string_view header, const value&
     return out;
 }
 
+bool has_envelope_columns(std::string_view header) {
+    static const std::string checksums[] = {names_checksum({{"schema", {}}, {"payload", {}}}),
+                                            names_checksum({{"payload", {}}, {"schema", {}}})};
+    header.remove_prefix(std::min<std::size_t>(header.size(), header.starts_with('1') ? 2 : 4));
+    return header.starts_with(checksums[0]) || header.starts_with(checksums[1]);
+}
+
 }  // namespace weir::connect::data

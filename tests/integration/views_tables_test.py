@@ -115,6 +115,16 @@ def numbers_ties_and_long_keys(views):
 
 
 @full_scenario
+def columns_with_the_names_of_an_envelope(views):
+    views.source("create table items (id int primary key, schema jsonb, payload jsonb);"
+                 """insert into items values (1, null, '{"n": 3}'), (2, null, null)""")
+    views.add("inner_rows", "_key", "select schema, payload from items order by id limit 9")
+    outer = views.add("counted", "", "select count(*) as n, count(payload) as m from inner_rows")
+    views.run()
+    views.shows(outer, [{"n": 2, "m": 1}])
+
+
+@full_scenario
 def several_statements(views):
     views.source(ITEMS)
     most = "select max(n) as most from items"
