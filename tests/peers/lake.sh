@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# Installs the readers of Parquet and the S3 server of lake-requirements.txt below
+# Installs the readers of Parquet and Iceberg and the S3 server of lake-requirements.txt below
 # ${WEIR_PEERS:-build/peers} and prints their interpreter, which also has Debian's Python packages.
 # With --spark, it adds Apache Spark, and exits with 77 (skipped) if Java is not installed.
+# With --clickhouse, it adds ClickHouse as a library.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 peers=${WEIR_PEERS:-$PWD/build/peers}
@@ -18,6 +19,8 @@ if [ "$(cat "$peers/lake/ready" 2> /dev/null)" != "$wanted" ]; then
 fi
 if [ "${1:-}" = --spark ]; then
   command -v java > /dev/null || { echo "SKIPPED: java is not installed" >&2; exit 77; }
-  "${pip[@]}" pyspark==4.3.0 >&2
+  "${pip[@]}" pyspark==4.1.4 >&2 # 4.1, as in iceberg-spark.xml
+elif [ "${1:-}" = --clickhouse ]; then
+  "${pip[@]}" --only-binary :all: chdb-core==26.9.0 >&2
 fi
 echo "$peers/lake/bin/python"
