@@ -27,9 +27,9 @@ if(PROJECT_IS_TOP_LEVEL OR WEIR_PROGRAM)
        connect/plugin connect/pipeline connect/configs connect/kafka connect/worker/errors
        connect/stores connect/worker/state connect/worker connect/herder/offsets
        connect/herder/changes connect/herder connect/http connect/rest connect/configs/migration
-       connect/avro connect/files connect/registry/core connect/registry transforms/smt
+       connect/avro connect/cdc connect/files connect/registry/core connect/registry transforms/smt
        transforms/sql transforms/streams transforms/views connectors/file connectors/generator
-       connectors/http connectors/prometheus connectors/postgres cli)
+       connectors/http connectors/iceberg connectors/prometheus connectors/postgres cli)
 endif()
 if(PROJECT_IS_TOP_LEVEL)
   enable_testing()

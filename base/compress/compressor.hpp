@@ -1,6 +1,7 @@
 // compressor: gzip or zstd as a stream. Pure.
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -19,5 +20,8 @@ class compressor {
 // Null when there is no memory. The levels are those of the libraries.
 std::unique_ptr<compressor> make_gzip_compressor(int level);
 std::unique_ptr<compressor> make_zstd_compressor(int level);
+
+// gzip's checksum.
+std::uint32_t crc32(std::string_view data);
 
 }  // namespace weir::base

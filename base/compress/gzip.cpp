@@ -58,8 +58,8 @@ class gzip_inflater : public padded_inflater {
     ~gzip_inflater() override {
         if (ready_) ::inflateEnd(&stream_);
     }
-    bool begin() {
-        ready_ = ::inflateInit2(&stream_, 15 + 16) == Z_OK;
+    bool begin(int window) {
+        ready_ = ::inflateInit2(&stream_, window) == Z_OK;
         return ready_;
     }
 
@@ -95,8 +95,19 @@ std::unique_ptr<compressor> make_gzip_compressor(int level) {
 
 std::unique_ptr<inflater> make_gzip_inflater() {
     auto out = std::make_unique<gzip_inflater>();
-    if (!out->begin()) return nullptr;
+    if (!out->begin(MAX_WBITS + 16)) return nullptr;
     return out;
+}
+
+std::unique_ptr<inflater> make_deflate_inflater() {
+    auto out = std::make_unique<gzip_inflater>();
+    if (!out->begin(-MAX_WBITS)) return nullptr;
+    return out;
+}
+
+std::uint32_t crc32(std::string_view data) {
+    return static_cast<std::uint32_t>(
+        ::crc32_z(0, reinterpret_cast<const Bytef*>(data.data()), data.size()));
 }
 
 }  // namespace weir::base

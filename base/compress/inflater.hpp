@@ -55,6 +55,7 @@ class padded_inflater : public inflater {
 
 // Null when there is no memory.
 std::unique_ptr<inflater> make_gzip_inflater();
+std::unique_ptr<inflater> make_deflate_inflater();  // without gzip's header
 std::unique_ptr<inflater> make_zstd_inflater();
 std::unique_ptr<inflater> make_xz_inflater();
 std::unique_ptr<inflater> make_bzip2_inflater();

@@ -475,7 +475,9 @@ typedef struct weir_sink_wish {
     /* 1: WEIR_RETRY from put() is never the fault of its records. When the option retry.for has
      * passed, the task fails instead of treating them as bad. */
     uint32_t keeps_records;
-    uint32_t reserved;
+    /* With `cuts`: the host commits at the first cut after this time. It does not wait for that at
+     * a start, a clean stop or the end of a load. 0: it commits as soon as it has no more input. */
+    uint32_t commit_ms;
 } weir_sink_wish;
 
 /* The result for one record of put(). `reason` must stay valid until the task's next call. */

@@ -1,7 +1,7 @@
-weir_library(weir_avro_schema
+weir_plugin_library(weir_avro_schema
   COLD compatibility.cpp default_check.cpp jackson_text.cpp schema.cpp schema_parser.cpp
        schema_printer.cpp
-  LINK weir_base weir_data weir_json)
-weir_library(weir_avro_codec decoder.cpp encoder.cpp
+  LINK weir_data weir_json)
+weir_plugin_library(weir_avro_codec decoder.cpp encoder.cpp
   COLD default_bytes.cpp from_connect.cpp program.cpp resolution.cpp to_connect.cpp
   LINK weir_avro_schema)

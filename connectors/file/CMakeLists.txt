@@ -7,7 +7,7 @@ set(source_files
   source/unfinished.cpp)
 set(sink_files sink/file_sink.cpp sink/parquet_file.cpp sink/partition_files.cpp sink/text_file.cpp)
 set(cold_files
-  sink/index.cpp sink/posix_disk.cpp sink/set_offsets.cpp source/named_position.cpp
+  sink/index.cpp sink/set_offsets.cpp source/named_position.cpp
   sink/appended_file.cpp sink/options.cpp sink/partition_lock.cpp sink/partition_store.cpp
   sink/bucket_writer.cpp sink/object_upload.cpp sink/partition_objects.cpp sink/sink_figures.cpp
   sink/sink_setup.cpp

@@ -6,7 +6,7 @@ find_package(Threads REQUIRED)
 find_package(OpenSSL REQUIRED)
 
 weir_connector(postgres
-  database/connection.cpp database/replication.cpp sink/record_router.cpp sink/reduction.cpp
+  database/connection.cpp database/replication.cpp sink/record_router.cpp
   sink/row_mapping.cpp sink/row_parameters.cpp sink/sink.cpp sink/table_set.cpp
   sink/table_writer.cpp sink/value_text.cpp source/events/encoding_repair.cpp
   source/events/event_writer.cpp source/events/record_key.cpp source/events/row_reader.cpp
@@ -63,7 +63,7 @@ weir_connector(postgres
   verify/target_survey.cpp verify/view_query.cpp
   verify/catch_up.cpp verify/common_form.cpp verify/side_queries.cpp verify/source_tables.cpp
   verify/suspect.cpp verify/table_comparison.cpp verify/table_plan.cpp verify/verify.cpp
-  LINK weir_regex OpenSSL::Crypto PkgConfig::libpqxx PkgConfig::libpq Threads::Threads)
+  LINK weir_cdc weir_regex OpenSSL::Crypto PkgConfig::libpqxx PkgConfig::libpq Threads::Threads)
 # Names of theirs are other things in headers that they do not know (cmake/unity.cmake).
 set_source_files_properties(source/option_table.cpp source/slot/statements.cpp
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

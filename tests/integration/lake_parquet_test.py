@@ -17,10 +17,10 @@ import duckdb
 import pyarrow.parquet
 from confluent_kafka.admin import AdminClient, NewPartitions
 
-from node import WEIR
+from node import WEIR, wait_for
 from postgres_capture import component
 from schema_registry import Registry
-from sync_pair import LARGE, Sync, full_scenario, main, scenario
+from sync_pair import LARGE, SECONDS, Sync, full_scenario, main, scenario
 
 # A column, two values as SQL, and its type in Arrow.
 TYPES = [
@@ -62,7 +62,7 @@ def current_rows(key):
     """The manual's query."""
     manual = pathlib.Path(__file__).parents[2] / "docs/LAKE.md"
     query = manual.read_text().split("```sql")[1].split("```")[0]
-    query = query.replace("BY id", f"BY {key}")
+    query = query.replace("BY _key", f"BY {key}")
     return query.replace("'out/shop.public.orders/*.parquet'", "files")
 
 
@@ -110,7 +110,7 @@ class Files(Sync):
         connection = duckdb.connect(config={"autoinstall_known_extensions": False})
         return connection.sql(query.replace("files", f"'{files}'")).fetchall()
 
-    def has_state(self, topic, columns, query, key="id"):
+    def has_state(self, topic, columns, query, key="_key"):
         """Waits until the latest changes in the files are the rows of the query."""
         latest = f"select {columns} from ({current_rows(key)}) order by 1"
         self.until(lambda: self.paths(topic) and self.duck(topic, latest) == self.source(query),
@@ -213,7 +213,7 @@ def values_that_do_not_fit(files):
     assert not files.paths("shop.public.keyed")
     files.reload(files.components().split("[sink")[0] + files.files({"unfit": "reject"}))
     files.source("insert into t (id, d) values (3, 'infinity')")
-    files.until(lambda: "is infinite" in files.weir.page("/health"), "a bad record")
+    wait_for(lambda: "is infinite" in files.weir.page("/health"), SECONDS, "a bad record")
 
 
 @scenario
@@ -241,8 +241,7 @@ def changes_and_views(files):
         insert into t values (4, '2026-01-03', 'd')""")
     files.weir.start()
     files.has_state("shop.public.t", "id, day", "select id, day from t order by 1")
-    files.has_state("shop.days", "day, n", "select day, count(*) from t group by 1 order by 1",
-                    "day")
+    files.has_state("shop.days", "day, n", "select day, count(*) from t group by 1 order by 1")
     assert [(row["_op"], row["id"], row["_unchanged"]) for row in files.rows("shop.public.t", 6)][
         3:] == [("u", 1, ["body"]), ("d", 2, None), ("c", 4, None)]
     assert files.duck("shop.days", "select day from files where _op = 'd'") == [
@@ -253,7 +252,7 @@ def changes_and_views(files):
     *_, before, after = files.tables("shop.public.t", 9)
     assert after.column_names == [*before.column_names, "extra"]
     assert after["_op"].to_pylist() == ["c", "t"]
-    files.has_state("shop.days", "day, n", "select day, count(*) from t group by 1", "day")
+    files.has_state("shop.days", "day, n", "select day, count(*) from t group by 1")
     files.source("insert into t values (7, '2026-01-04')")
     files.has_state("shop.public.t", "id, day", "select id, day from t")
 
@@ -282,7 +281,7 @@ def tombstones_before_typed_rows(files):
     schema = {"type": "struct", "fields": [{"field": "n", "type": "int32"}]}
     files.produce(("2", {"schema": schema, "payload": {"n": 5}}))
     assert "_value" not in files.tables("events", 2)[1].column_names
-    files.has_state("events", "n", "select 5", "_key")
+    files.has_state("events", "n", "select 5")
 
 
 @scenario
@@ -294,9 +293,12 @@ def keys_that_change_their_text_and_partition(files):
     admin = AdminClient({"bootstrap.servers": files.weir.address, "log_level": 0})
     admin.create_partitions([NewPartitions("shop.public.t", 3)])["shop.public.t"].result()
     files.crash_weir()
+    files.source("update t set n = n + 100 where n > 1")
+    files.has_state("shop.public.t", "n", "select n from t order by 1")
     files.source("set timezone = 'UTC'; alter table t alter id type timestamptz;"
                  "delete from t where n = 1; update t set n = n + 10")
-    files.has_state("shop.public.t", "n", "select n from t order by 1")
+    files.has_state("shop.public.t", "n", "select n from t order by 1", "id")
+    assert 'key column "id" has changed its type' in files.weir.log()
 
 
 @scenario
@@ -304,6 +306,8 @@ def placeholders_in_untyped_rows(files):
     files.logs({"schema": "n int, doc text, _unchanged text[]"})
     files.produce({"n": 1, "doc": "__debezium_unavailable_value"})
     assert files.rows("events", 1) == [{"n": 1, "doc": None, "_unchanged": ["doc"]}]
+    files.produce(({"n": 1}, None))
+    assert files.rows("events", 2)[1]["n"] is None, "a tombstone must not look like an update"
 
 
 @scenario
@@ -354,7 +358,7 @@ def plain_json(files):
         {"tags": "a"}, {"tags": ["a"], "price": 1000}, '{"seq": ', {"seq": None})
     at = datetime.datetime(2026, 1, 31, 9, tzinfo=datetime.UTC)
     assert [tuple(row.values()) for row in files.rows("events", 3)] == [
-        (1, at.replace(microsecond=123457), "5", '"x"', ["a", None], 100, None, 0, "k"),
+        (1, at.replace(microsecond=123456), "5", '"x"', ["a", None], 100, None, 0, "k"),
         (2, at, None, '{"a":[1]}', [], decimal.Decimal("-0.5"), None, 1, None),
         (None,) * 7 + (9, None)]
     assert len(files.records("dead", 7)) == 7

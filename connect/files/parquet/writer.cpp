@@ -23,10 +23,12 @@ constexpr std::size_t chunk_entries = 4096;
 constexpr std::int64_t dictionary_bytes_max = 256 << 10;
 
 NodePtr node_of(const column& of, pq::Repetition::type repetition = pq::Repetition::OPTIONAL) {
+    const int id = of.id > 0 ? of.id : -1;
     const auto leaf = [&](pq::Type::type type, std::shared_ptr<const LogicalType> logical = nullptr,
                           int size = -1) {
-        return pq::schema::PrimitiveNode::Make(
-            of.name, repetition, logical ? std::move(logical) : LogicalType::None(), type, size);
+        return pq::schema::PrimitiveNode::Make(of.name, repetition,
+                                               logical ? std::move(logical) : LogicalType::None(),
+                                               type, size, id);
     };
     pq::schema::NodeVector children;
     for (const auto& each : of.children) {
@@ -36,7 +38,7 @@ NodePtr node_of(const column& of, pq::Repetition::type repetition = pq::Repetiti
     const auto repeated = [&](const char* name, std::shared_ptr<const LogicalType> logical) {
         return GroupNode::Make(of.name, repetition,
                                {GroupNode::Make(name, pq::Repetition::REPEATED, children)},
-                               std::move(logical));
+                               std::move(logical), id);
     };
     switch (of.kind) {
         case column_kind::boolean:
@@ -75,7 +77,7 @@ NodePtr node_of(const column& of, pq::Repetition::type repetition = pq::Repetiti
         case column_kind::record:
             break;
     }
-    return GroupNode::Make(of.name, repetition, children);
+    return GroupNode::Make(of.name, repetition, children, nullptr, id);
 }
 
 template <class Value>
@@ -102,7 +104,7 @@ void write_leaf(pq::ColumnWriter& untyped, const leaf_values& leaf) {
     };
     const auto& type = *untyped.descr();
     const bool repeats = type.max_repetition_level() > 0;
-    const auto present = type.max_definition_level();
+    const auto present = std::max<std::int16_t>(type.max_definition_level(), 1);
     const int size = type.type_length();
     std::vector<std::int16_t> definitions;
     std::vector<std::int16_t> repetitions;
@@ -226,7 +228,9 @@ class arrow_writer final : public writer {
     void open() {
         pq::schema::NodeVector fields;
         for (const auto& each : std::exchange(columns_, {}))
-            fields.push_back(node_of(each));
+            fields.push_back(each.is_required && each.children.empty()
+                                 ? node_of(each, pq::Repetition::REQUIRED)
+                                 : node_of(each));
         const auto root = GroupNode::Make("schema", pq::Repetition::REQUIRED, fields);
         file_ = pq::ParquetFileWriter::Open(stream_, std::static_pointer_cast<GroupNode>(root),
                                             usual_properties().build());
@@ -244,7 +248,7 @@ std::unique_ptr<writer> make_writer(std::span<const column> columns, codec packi
 
 }  // namespace
 
-extern "C" [[gnu::visibility("default")]] const library weir_parquet_library = {base::version,
-                                                                                make_writer};
+extern "C" [[gnu::visibility("default")]] const library weir_parquet_library = {
+    base::version, make_writer, open_reader};
 
 }  // namespace weir::connect::files::parquet

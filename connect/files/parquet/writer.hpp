@@ -7,8 +7,7 @@
 #include <memory>
 #include <span>
 
-#include "connect/files/table/column.hpp"
-#include "connect/files/table/column_batch.hpp"
+#include "connect/files/parquet/reader.hpp"
 
 namespace weir::connect::files::parquet {
 
@@ -27,6 +26,7 @@ class writer {
 struct library {
     const char* version;  // of Weir
     std::unique_ptr<writer> (*make_writer)(std::span<const column> columns, codec packing);
+    decltype(parquet::open_reader)* open_reader;
 };
 inline constexpr const char* library_symbol = "weir_parquet_library";
 

@@ -117,6 +117,7 @@ found credential_chain::fetch() {
     const auto base_login = [this]() -> found {
         if (options_.keys) return *options_.keys;
         if (!options_.profile.empty()) return from_profile(options_.profile, 0);
+        if (options_.vended) return options_.vended();
         if (!environment("AWS_ACCESS_KEY_ID").empty()) return from_environment();
         if (const auto file = environment("AWS_WEB_IDENTITY_TOKEN_FILE"); !file.empty()) {
             return assume_with_web_identity(file,

@@ -151,6 +151,49 @@ result<std::optional<stored_object>> object_store::head(const std::string& key) 
     return read("HEAD", key);
 }
 
+result<std::string> object_store::get_range(const std::string& key, std::uint64_t offset,
+                                            std::uint64_t size) {
+    const auto range = "bytes=" + std::to_string(offset) + "-" + std::to_string(offset + size - 1);
+    const call what{"read", "GET", key, {}, {{"range", range}}};
+    auto got = perform(what);
+    if (!is_success(got.status) || !got.failure.empty()) return failed(what, got);
+    if (got.body.size() != size || (got.status != 206 && offset > 0))
+        return retry_for("the response for " + url_of(key) + " lacks the requested " + range);
+    return std::move(got.body);
+}
+
+result<std::vector<std::string>> object_store::list(const std::string& prefix,
+                                                    bool stops_at_slash) {
+    std::vector<std::string> out;
+    std::string token;
+    do {
+        call what{"list", "GET", {}, "encoding-type=url&list-type=2&prefix="};
+        web::percent_encode(prefix, what.query);
+        if (stops_at_slash) what.query += "&delimiter=%2F";
+        if (!token.empty()) web::percent_encode(token, what.query += "&continuation-token=");
+        const auto got = perform(what);
+        const std::string_view body = got.body;
+        if (got.status != 200 || !body.contains("</ListBucketResult>")) return failed(what, got);
+        for (const auto& [entry, name] :
+             {std::pair("<Contents>", "Key"), {"<CommonPrefixes>", "Prefix"}}) {
+            for (auto at = body.find(entry); at != body.npos; at = body.find(entry, at + 1)) {
+                auto key = xml_text(body.substr(at), name);
+                std::ranges::replace(key, '+', ' ');
+                out.push_back(web::percent_decode(key));
+            }
+        }
+        token = xml_text(body, "NextContinuationToken");
+    } while (!token.empty());
+    return out;
+}
+
+result<> object_store::put(const std::string& key, std::string body) {
+    auto what = put_call(key, "", std::move(body));
+    what.condition = {};
+    const auto got = perform(what);
+    return is_success(got.status) ? result<>() : failed(what, got);
+}
+
 object_store::call object_store::put_call(const std::string& key, const std::string& etag,
                                           std::string body) const {
     call out{.action = "write",

@@ -45,33 +45,6 @@ login_options read_login(const sdk::settings& given, const web::report_function&
     return out;
 }
 
-void read_place(const sdk::settings& given, store_options& into,
-                const web::report_function& report) {
-    auto& region = into.login.region;
-    auto defaults =
-        find_profile(first_of({into.login.profile, default_profile_name()})).value_or(profile());
-    region = first_of({given.text("s3.region"), environment("AWS_REGION"),
-                       environment("AWS_DEFAULT_REGION"), defaults["region"], "us-east-1"});
-    if (!has_only(region, "-_")) return report("s3.region", "must be a name such as eu-west-1");
-    const auto endpoint = first_of({given.text("s3.endpoint"), environment("AWS_ENDPOINT_URL_S3"),
-                                    environment("AWS_ENDPOINT_URL"), defaults["endpoint_url"]});
-    auto root = web::parse_url(first_of({endpoint, aws_endpoint("s3", region)}));
-    if (root && (!root->user.empty() || root->target.contains('?')))
-        root = std::unexpected("must have no login and no query");
-    if (!root) {
-        return report("s3.endpoint",
-                      (given.has("s3.endpoint") ? "" : "in the environment: ") + root.error());
-    }
-    // AWS's certificate does not cover a bucket name with dots.
-    const bool is_host_name = has_only(into.bucket, "-") && into.bucket == base::lower(into.bucket);
-    const bool uses_path = given.has("s3.path_style") ? given.boolean("s3.path_style")
-                                                      : !endpoint.empty() || !is_host_name;
-    if (!root->target.ends_with('/')) root->target += '/';
-    if (uses_path) root->target += into.bucket + '/';
-    if (!uses_path) root->host.insert(0, into.bucket + '.');
-    into.root = std::move(*root);
-}
-
 }  // namespace
 
 std::string environment(const char* name) {
@@ -102,13 +75,41 @@ std::optional<profile> find_profile(const std::string& name) {
     return is_found ? std::optional(std::move(out)) : std::nullopt;
 }
 
+void locate(store_options& into, const web::report_function& report) {
+    const auto& place = into.place;
+    auto& region = into.login.region;
+    auto defaults =
+        find_profile(first_of({into.login.profile, default_profile_name()})).value_or(profile());
+    region = first_of({place.region, environment("AWS_REGION"), environment("AWS_DEFAULT_REGION"),
+                       defaults["region"], "us-east-1"});
+    if (!has_only(region, "-_")) return report("s3.region", "must be a name such as eu-west-1");
+    const auto endpoint = first_of({place.endpoint, environment("AWS_ENDPOINT_URL_S3"),
+                                    environment("AWS_ENDPOINT_URL"), defaults["endpoint_url"]});
+    auto root = web::parse_url(first_of({endpoint, aws_endpoint("s3", region)}));
+    if (root && (!root->user.empty() || root->target.contains('?')))
+        root = std::unexpected("must have no login and no query");
+    if (!root) {
+        return report("s3.endpoint",
+                      (!place.endpoint.empty() ? "" : "in the environment: ") + root.error());
+    }
+    // AWS's certificate does not cover a bucket name with dots.
+    const bool is_host_name = has_only(into.bucket, "-") && into.bucket == base::lower(into.bucket);
+    const bool uses_path = place.uses_path.value_or(!endpoint.empty() || !is_host_name);
+    if (!root->target.ends_with('/')) root->target += '/';
+    if (uses_path) root->target += into.bucket + '/';
+    if (!uses_path) root->host.insert(0, into.bucket + '.');
+    into.root = std::move(*root);
+}
+
 store_options read_options(const sdk::settings& given, std::string bucket,
                            const web::report_function& report) {
     constexpr std::size_t index_bytes_max = std::size_t{64} << 20;
     store_options out{.bucket = std::move(bucket), .login = read_login(given, report)};
     if (out.bucket.empty() || !has_only(out.bucket, ".-_"))
         report("path", "must begin with s3://BUCKET/, and the bucket cannot have placeholders");
-    read_place(given, out, report);
+    out.place = {given.text("s3.endpoint"), given.text("s3.region"), {}};
+    if (given.has("s3.path_style")) out.place.uses_path = given.boolean("s3.path_style");
+    locate(out, report);
     out.client = web::read_tls(given, "s3.", report);
     if (out.client.tls_ca.empty()) out.client.tls_ca = environment("AWS_CA_BUNDLE");
     out.client.request_ms = given.integer("s3.timeout");

@@ -83,9 +83,19 @@ struct login_options {
     std::string profile;
     role_request role;
     std::string region;
+    // Fetches the credentials that a catalog vends. Those of the options precede them.
+    std::function<std::expected<credentials, std::string>()> vended = {};
+};
+
+// What is empty comes from the environment.
+struct place_options {
+    std::string endpoint;
+    std::string region;
+    std::optional<bool> uses_path;
 };
 
 struct store_options {
+    place_options place = {};
     std::string bucket;
     web::url root;  // of the bucket; its target ends with a slash
     login_options login;
@@ -96,6 +106,8 @@ struct store_options {
 
 store_options read_options(const sdk::settings& given, std::string bucket,
                            const web::report_function& report);
+// Sets the root and the region for its bucket and place.
+void locate(store_options& into, const web::report_function& report);
 
 // Empty if the variable is not set.
 std::string environment(const char* name);

@@ -70,7 +70,14 @@ void sign(web::request& request, const credentials& login, const signing_scope& 
     const std::string_view target = request.to.target;
     const auto mark = std::min(target.find('?'), target.size());
     auto canonical = request.method + '\n';
-    canonical.append(target.substr(0, mark)) += '\n';
+    // Other services than S3 sign the path encoded twice.
+    canonical += base::join(base::split(target.substr(0, mark), '/'), "/",
+                            [&](std::string_view part) {
+                                std::string encoded;
+                                web::percent_encode(part, encoded);
+                                return scope.service == "s3" ? std::string(part) : encoded;
+                            }) +
+                 '\n';
     canonical.append(canonical_query(target.substr(std::min(mark + 1, target.size())))) += '\n';
     for (const auto& [name, value] : headers)
         canonical.append(name).append(":").append(canonical_value(value)) += '\n';

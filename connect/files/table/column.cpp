@@ -8,6 +8,7 @@
 #include "base/text/lists.hpp"
 #include "base/text/nearest_name.hpp"
 #include "base/text/numbers.hpp"
+#include "connect/files/table/column_batch.hpp"
 
 namespace weir::connect::files {
 namespace {
@@ -45,6 +46,7 @@ column widened_scalar(const column& first, const column& second) {
                std::max(first.kind, second.kind) == wide;
     };
     if (are(kind::int32, kind::int64)) return {.kind = kind::int64};
+    if (are(kind::timestamp, kind::timestamptz)) return {.kind = kind::timestamptz};
     if (are(kind::float32, kind::float64) || are(kind::int32, kind::float64))
         return {.kind = kind::float64};
     const auto left = whole_digits(first);
@@ -137,6 +139,21 @@ std::size_t decimal_bytes(int precision) {
     constexpr int digits_from_9_bytes[] = {21, 23, 26, 28, 31, 33, 35, 38};
     return 9 + static_cast<std::size_t>(std::ranges::lower_bound(digits_from_9_bytes, precision) -
                                         std::begin(digits_from_9_bytes));
+}
+
+__int128 unscaled_of(std::string_view big_endian) {
+    unsigned __int128 bits = (big_endian.front() & 0x80) != 0 ? -1 : 0;
+    for (const char each : big_endian)
+        bits = bits << 8 | static_cast<unsigned char>(each);
+    return static_cast<__int128>(bits);
+}
+
+void append_unscaled(__int128 unscaled, int precision, std::string& out) {
+    const auto size = decimal_bytes(precision);
+    if (size == 4) append_number(static_cast<std::int32_t>(unscaled), out);
+    if (size == 8) append_number(static_cast<std::int64_t>(unscaled), out);
+    for (auto index = size > 8 ? size : 0; index-- > 0;)
+        out += static_cast<char>(unscaled >> (8 * index));
 }
 
 std::string type_name(const column& of) {

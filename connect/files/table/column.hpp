@@ -35,6 +35,10 @@ struct column {
     int precision = 0;  // of a decimal
     int scale = 0;
     std::vector<column> children = {};
+    // Only in Iceberg. A batch has the levels of a nullable column even if it is required.
+    int id = 0;
+    bool is_required = false;
+    std::string doc = {};
 
     bool operator==(const column&) const = default;
 };
@@ -48,6 +52,10 @@ column list_of(column element);
 column decimal_column(int precision, int scale);
 // 4, 8, or the size of the big-endian form above 18 digits.
 std::size_t decimal_bytes(int precision);
+// A decimal's digits as an integer, from two's complement in big-endian order with 1 to 16 bytes.
+__int128 unscaled_of(std::string_view big_endian);
+// Appends such an integer in the form of leaf_values::values.
+void append_unscaled(__int128 unscaled, int precision, std::string& out);
 // As Postgres names it.
 std::string type_name(const column& of);
 // The narrowest type that holds the values of both, under the first one's name.

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <cstring>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,6 +20,23 @@ struct leaf_values {
     // string is its size in 32 bits, and then its bytes.
     std::string values;
 };
+
+template <class Number>
+void append_number(Number number, std::string& values) {
+    values.append(reinterpret_cast<const char*>(&number), sizeof(number));
+}
+
+inline void append_sized(std::string_view bytes, std::string& values) {
+    append_number(static_cast<std::uint32_t>(bytes.size()), values);
+    values += bytes;
+}
+
+template <class Number>
+Number number_at(const char* values) {
+    Number out;
+    std::memcpy(&out, values, sizeof(out));
+    return out;
+}
 
 struct column_batch {
     std::vector<leaf_values> leaves;

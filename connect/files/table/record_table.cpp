@@ -4,11 +4,10 @@
 
 #include "base/json/escape.hpp"
 #include "base/text/ascii.hpp"
-#include "base/text/equal.hpp"
 #include "connect/data/reload_headers.hpp"
 #include "connect/data/row_form.hpp"
 #include "connect/data/schema_parameter.hpp"
-#include "connect/files/value_text.hpp"
+#include "connect/files/table/record_values.hpp"
 
 namespace weir::connect::files {
 namespace {
@@ -40,37 +39,8 @@ record_kind kind_of(const data::row_form& form) {
     return form.is_text() ? record_kind::text : record_kind::untyped;
 }
 
-std::vector<std::string_view> omitted_columns(const weir_schema* row) {
-    std::vector<std::string_view> out;
-    for (std::uint32_t index = 0; row != nullptr && index < row->parameter_count; ++index) {
-        const auto& each = row->parameters[index];
-        if (data::view(each.key) == data::omitted_hint) out.push_back(data::view(each.value));
-    }
-    return out;
-}
-
 std::string_view key_bytes(const weir_record& record) {
     return record.key.kind == WEIR_BYTES ? data::text(record.key) : "";
-}
-
-// Describes both a row and a change event of such rows.
-value_source with_envelope(const value_source& row) {
-    auto out = row;
-    for (const auto* name : {"before", "after"})
-        out.children.emplace_back(row).name = name;
-    return out;
-}
-
-// Rows nearly always have their members in the same order, so `hint` follows them.
-const weir_value* find_member(const weir_value& row, std::string_view name, std::size_t& hint) {
-    const auto is_at = [&](std::size_t at) {
-        return base::equal_names(data::text(row.of.items[2 * at]), name);
-    };
-    if (hint < row.count && is_at(hint)) return &row.of.items[2 * hint + 1];
-    for (std::size_t at = row.count; at-- > 0;) {
-        if (is_at(at)) return &row.of.items[2 * (hint = at) + 1];
-    }
-    return nullptr;
 }
 
 }  // namespace
@@ -101,6 +71,7 @@ struct record_table::row_plan {
     std::vector<std::string_view> omitted;
     std::string refusal;  // why every record of this shape is bad
     bool fits = true;
+    bool is_used = false;
 };
 
 struct record_table::file_columns {
@@ -319,6 +290,31 @@ void record_table::warn_of_names(const table_layout& layout) {
     }
 }
 
+// Looks at the first record of each shape.
+void record_table::warn_of_record(const weir_record& record, const row_plan& plan) {
+    constexpr std::string_view usual[] = {"before", "after", "source", "op",
+                                          "ts_ms",  "ts_us", "ts_ns",  "transaction"};
+    const auto event = data::items(data::row_form(record.value).event());
+    for (std::size_t at = 0; at < event.size(); at += 2) {
+        const auto name = base::json::quoted(data::text(event[at]));
+        if (std::ranges::count(usual, data::text(event[at])) == 0)
+            warn("event " + name, "the member " + name +
+                                      " is beside the row of a change event, and gets no column; "
+                                      "apply ExtractNewRecordState before the step that adds it");
+    }
+    const auto key = key_object(key_bytes(record), memory_);
+    for (const auto& each : plan.entries) {
+        const auto& name = each.plan.to->name;
+        const auto& from = each.plan.from;
+        if (from.is == data::encoding::untyped || data::find_field(key, name) == nullptr) continue;
+        const auto type = std::pair(from.is, from.scale);
+        if (state_of(record).key_types.try_emplace(name, type).first->second != type)
+            warn("key " + name, "the key column " + base::json::quoted(name) +
+                                    " has changed its type, so earlier changes of a row may have "
+                                    "another _key; match them by that column");
+    }
+}
+
 void record_table::plan_columns(const record_shape& shape, const file_columns& columns,
                                 row_plan& plan) {
     value_source row;
@@ -339,9 +335,8 @@ void record_table::plan_columns(const record_shape& shape, const file_columns& c
         if (!source.doubt.empty() && !(needs_no_type && source.is == data::encoding::untyped))
             warn("doubt " + to.name,
                  "column " + base::json::quoted(to.name) + " " + std::string(source.doubt));
-        if (from == origin::timestamp && !is_number(to)) source.is = data::encoding::timestamp_ms;
         if (from == origin::row) source = row;
-        if (from == origin::value) source = with_envelope(row);
+        if (from < origin::member) source = record_source(from, to, row);
         plan.entries.push_back({plan_column(to, source, leaf), from, index, index});
         leaf = plan.entries.back().plan.end_leaf;
     }
@@ -375,8 +370,12 @@ record_table::verdict record_table::append(const weir_record& record, file_colum
         unchanged_.push_back(data::make_string(name));
     const auto row = shape.has_placeholder ? without_placeholders(form.row()) : form.row();
     if (hides_unchanged(columns.layout)) return verdict::bad;
+    if (!std::exchange(plan.is_used, true)) warn_of_record(record, plan);
     // The members of a tombstone's key are a convenience, and may have other types than the row's.
-    if (!(form.is_absent() && try_row(key_object(record))) && !try_row(row)) return verdict::bad;
+    // Without _op, they would look like an update.
+    const bool shows_key = form.is_absent() && columns.layout.has(origin::operation);
+    if (!(shows_key && try_row(key_object(key_bytes(record), memory_))) && !try_row(row))
+        return verdict::bad;
     ++into.row_count;
     return verdict::added;
 }
@@ -387,7 +386,9 @@ bool record_table::append_row(const weir_record& record, const weir_value& row, 
     plan.columns->has_rows |= !data::is_null(form.row());
     for (auto& [of, from, index, hint] : plan.entries) {
         auto value = from == origin::row ? row : data::make_null();
-        if (from < origin::member) value = record_value(record, from, *of.to);
+        if (from < origin::unchanged)
+            value = record_value(record, record.key, from, *of.to, memory_);
+        if (from == origin::unchanged && !unchanged_.empty()) value = data::make_array(unchanged_);
         const auto* member = from == origin::member && row.kind == WEIR_MAP
                                  ? find_member(row, of.to->name, hint)
                                  : nullptr;
@@ -401,68 +402,11 @@ bool record_table::append_row(const weir_record& record, const weir_value& row, 
     return true;
 }
 
-weir_value record_table::record_value(const weir_record& record, column_origin from,
-                                      const column& to) {
-    const data::row_form form(record.value);
-    switch (from) {
-        case origin::topic:
-            return data::make_string(data::view(record.topic));
-        case origin::partition:
-            return data::make_integer(WEIR_INT64, record.partition);
-        case origin::offset:
-            return data::make_integer(WEIR_INT64, record.offset);
-        case origin::timestamp:
-            return record.timestamp_ms < 0 ? data::make_null()
-                                           : data::make_integer(WEIR_INT64, record.timestamp_ms);
-        case origin::operation: {
-            const char letter = form.is_absent() ? 'd' : form.op();
-            return letter == 0 ? data::make_null() : data::make_string(memory_.copy({&letter, 1}));
-        }
-        case origin::unchanged:
-            return unchanged_.empty() ? data::make_null() : data::make_array(unchanged_);
-        default:
-            break;
-    }
-    auto bytes = from == origin::key ? record.key : form.bytes();
-    if (data::is_null(bytes) || to.kind == column_kind::binary) return bytes;
-    const auto text = data::text(bytes);
-    if (from == origin::value && !form.is_text() &&
-        (text.starts_with('\0') || !base::trim(text).ends_with('}')))
-        return form.is_event() ? form.event() : form.row();  // Avro
-    // A number or a time is read from the text.
-    if (to.kind != column_kind::string && to.kind != column_kind::json) bytes.kind = WEIR_STRING;
-    return bytes;
-}
-
-// The scalar members of a key that is a JSON object, also beside a schema.
-weir_value record_table::key_object(const weir_record& record) {
-    std::vector<json_field> fields;
-    if (!read_json_object(key_bytes(record), fields)) return data::make_null();
-    if (fields.size() == 2 && fields[0].name == "schema" && fields[1].name == "payload") {
-        const auto payload = fields[1].value;
-        if (!read_json_object(payload, fields)) return data::make_null();
-    }
-    std::erase_if(fields, [](const json_field& each) {
-        return each.value.starts_with('{') || each.value.starts_with('[') || each.value == "null";
-    });
-    const auto pairs = memory_.take_array<weir_value>(2 * fields.size());
-    for (std::size_t index = 0; index < fields.size(); ++index) {
-        const auto json = fields[index].value;
-        std::string text;
-        append_json_text(text, json);
-        const bool is_number = json.starts_with('-') || base::is_digit(json.front());
-        pairs[2 * index] = data::make_string(memory_.copy(fields[index].name));
-        pairs[2 * index + 1] =
-            data::make_text(is_number ? WEIR_JSON : WEIR_STRING, memory_.copy(text));
-    }
-    return data::make_map(pairs);
-}
-
 bool record_table::accepts_unfit(const weir_record& record, const column& to, value_fit fit) {
     const auto subject = "column " + base::json::quoted(to.name) + " (" + type_name(to) + ")";
     const auto why = std::string(shredder_.why());
     const auto is_key = [&] {
-        const auto key = key_object(record);
+        const auto key = key_object(key_bytes(record), memory_);
         return key.kind == WEIR_MAP && data::find_field(key, to.name) != nullptr;
     };
     if (fit == value_fit::invalid || options_.rejects_unfit || is_key()) {

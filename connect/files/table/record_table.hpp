@@ -10,18 +10,9 @@
 
 #include "connect/data/toast_placeholder.hpp"
 #include "connect/files/table/shredder.hpp"
-#include "connect/files/table/table_layout.hpp"
+#include "connect/files/table/table_options.hpp"
 
 namespace weir::connect::files {
-
-struct table_options {
-    std::optional<table_layout> schema;  // nothing: the types of the records
-    std::vector<record_field> fields;    // not empty: the row is the column `value`
-    column numeric;
-    bool rejects_unfit = false;
-    bool writes_tombstones = true;
-    bool separates_topics = true;  // false: the files of all topics have the same columns
-};
 
 class record_table {
   public:
@@ -67,7 +58,8 @@ class record_table {
             std::int64_t offset = 0;
             std::string key;
         };
-        std::map<std::int32_t, delete_event> last_deletes;  // by partition
+        std::map<std::int32_t, delete_event> last_deletes;                         // by partition
+        std::map<std::string, std::pair<data::encoding, std::int16_t>> key_types;  // with the scale
     };
 
     topic_state& state_of(const weir_record& record);
@@ -77,12 +69,11 @@ class record_table {
     void plan_columns(const record_shape& shape, const file_columns& columns, row_plan& plan);
     bool append_row(const weir_record& record, const weir_value& row, row_plan& plan,
                     column_batch& into);
-    weir_value record_value(const weir_record& record, column_origin origin, const column& to);
     bool accepts_unfit(const weir_record& record, const column& to, value_fit fit);
     weir_value without_placeholders(const weir_value& row);
     bool hides_unchanged(const table_layout& layout);
-    weir_value key_object(const weir_record& record);
     void warn_of_names(const table_layout& layout);
+    void warn_of_record(const weir_record& record, const row_plan& plan);
     void warn(const std::string& subject, std::string text);
 
     table_options options_;

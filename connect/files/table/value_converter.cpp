@@ -12,6 +12,7 @@
 #include "base/time/calendar.hpp"
 #include "base/time/postgres_time.hpp"
 #include "connect/data/decimal.hpp"
+#include "connect/files/table/column_batch.hpp"
 #include "connect/files/value_text.hpp"
 
 namespace weir::connect::files {
@@ -39,16 +40,6 @@ constexpr auto powers_of_ten = [] {
 
 bool is_one_of(encoding is, std::string_view letters) {
     return letters.contains(static_cast<char>(is));
-}
-
-template <class Number>
-void put(Number number, std::string& out) {
-    out.append(reinterpret_cast<const char*>(&number), sizeof(number));
-}
-
-void put_sized(std::string_view bytes, std::string& out) {
-    put(static_cast<std::uint32_t>(bytes.size()), out);
-    out += bytes;
 }
 
 std::optional<std::int64_t> count_of(const weir_value& value) {
@@ -98,13 +89,6 @@ std::optional<scaled_number> scaled(std::string_view text, int scale) {
     return out;
 }
 
-int128 integer_of(std::string_view big_endian) {
-    unsigned __int128 bits = (big_endian.front() & 0x80) != 0 ? -1 : 0;
-    for (const char each : big_endian)
-        bits = bits << 8 | static_cast<unsigned char>(each);
-    return static_cast<int128>(bits);
-}
-
 struct moment {
     int128 us = 0;
     int infinite_sign = 0;
@@ -124,10 +108,19 @@ moment moment_of_count(std::int64_t count, encoding is) {
 std::optional<moment> moment_of_text(std::string_view text, bool is_date) {
     if (const auto infinity = base::infinity_of(text))
         return moment{.infinite_sign = *infinity > 0 ? 1 : -1};
+    // The parser would round, perhaps into the next day.
+    std::string shortened;
+    bool is_cut = false;
+    if (const auto point = text.find_first_of(".,");
+        point != text.npos && point + 7 < text.size()) {
+        const auto end = std::min(text.find_first_not_of("0123456789", point + 1), text.size());
+        is_cut = end > point + 7 && text.find_first_not_of('0', point + 7) < end;
+        if (is_cut) text = shortened.append(text.substr(0, point + 7)).append(text.substr(end));
+    }
     const auto read = base::parse_iso_moment(text);
     if (!read) return std::nullopt;
     const auto time_us = is_date ? 0 : read->local_us - read->offset_s * 1'000'000;
-    return moment{.us = int128{read->days} * day_us + time_us};
+    return moment{.us = int128{read->days} * day_us + time_us, .is_rounded = is_cut && !is_date};
 }
 
 }  // namespace
@@ -184,7 +177,7 @@ value_fit value_converter::append_integer(const weir_value& value, const value_s
     }
     using limits = std::numeric_limits<Integer>;
     if (number < limits::min() || number > limits::max()) return fail(out_of_range);
-    put(static_cast<Integer>(number), out);
+    append_number(static_cast<Integer>(number), out);
     return value_fit::exact;
 }
 
@@ -194,7 +187,7 @@ value_fit value_converter::append_real(const weir_value& value, const value_sour
     const auto text = number_text(value, from).value_or("");
     const auto number = base::parse_number<Real>(text);
     if (!number) return fail(scaled(text, 0) ? out_of_range : not_a_number);
-    put(*number, out);
+    append_number(*number, out);
     return value_fit::exact;
 }
 
@@ -203,7 +196,7 @@ value_fit value_converter::append_decimal(const weir_value& value, const value_s
     std::optional<scaled_number> number;
     if (from.is == encoding::decimal && from.scale == to.scale && value.kind == WEIR_STRING) {
         const auto bytes = bytes_of(value, encoding::base64).value_or("");
-        if (!bytes.empty() && bytes.size() <= sizeof(int128)) number = {integer_of(bytes)};
+        if (!bytes.empty() && bytes.size() <= sizeof(int128)) number = {unscaled_of(bytes)};
     }
     if (!number) {
         const auto text = number_text(value, from).value_or("");
@@ -217,11 +210,7 @@ value_fit value_converter::append_decimal(const weir_value& value, const value_s
     const auto unscaled = number->unscaled;
     const auto limit = powers_of_ten[static_cast<std::size_t>(to.precision)];
     if (number->is_too_large || unscaled >= limit || unscaled <= -limit) return fail(out_of_range);
-    const auto size = decimal_bytes(to.precision);
-    if (size == 4) put(static_cast<std::int32_t>(unscaled), out);
-    if (size == 8) put(static_cast<std::int64_t>(unscaled), out);
-    for (auto index = size > 8 ? size : 0; index-- > 0;)
-        out += static_cast<char>(unscaled >> (8 * index));
+    append_unscaled(unscaled, to.precision, out);
     why_ = "has more decimal places";
     return number->is_rounded ? value_fit::nearest : value_fit::exact;
 }
@@ -248,9 +237,9 @@ value_fit value_converter::append_moment(const weir_value& value, const value_so
     if (is_date) {
         const auto days = us / day_us - (us % day_us < 0 ? 1 : 0);
         if (days > INT32_MAX || days < INT32_MIN) return fail(out_of_range);
-        put(static_cast<std::int32_t>(days), out);
+        append_number(static_cast<std::int32_t>(days), out);
     } else {
-        put(static_cast<std::int64_t>(us), out);
+        append_number(static_cast<std::int64_t>(us), out);
     }
     return read->infinite_sign != 0 || read->is_rounded ? value_fit::nearest : value_fit::exact;
 }
@@ -262,7 +251,7 @@ value_fit value_converter::append_string(const weir_value& value, const value_so
     if (value.kind == WEIR_BYTES) {
         text = data::text(value);
         if (!base::is_utf8(*text)) {
-            put_sized(base::to_valid_utf8(*text), out);
+            append_sized(base::to_valid_utf8(*text), out);
             why_ = "is not UTF-8";
             return value_fit::nearest;
         }
@@ -275,7 +264,7 @@ value_fit value_converter::append_string(const weir_value& value, const value_so
         text = postgres_text(value, from);
     }
     if (!text) return fail("does not have the encoding of its type");
-    put_sized(*text, out);
+    append_sized(*text, out);
     return value_fit::exact;
 }
 
@@ -319,7 +308,7 @@ value_fit value_converter::append_binary(const weir_value& value, const value_so
                                          std::string& out) {
     const auto bytes = bytes_of(value, from.is);
     if (!bytes) return fail("is not \\x and hexadecimal digits; decode it in SQL");
-    put_sized(*bytes, out);
+    append_sized(*bytes, out);
     return value_fit::exact;
 }
 

@@ -4,6 +4,8 @@
 #include <algorithm>
 
 #include "base/time/clock.hpp"
+#include "connect/limits/side_thread.hpp"
+#include "connect/worker/core/commit_pace.hpp"
 #include "connect/worker/cuts/cut_input.hpp"
 #include "connect/worker/cuts/queued_message.hpp"
 #include "connect/worker/sink/mask_watch.hpp"
@@ -11,12 +13,13 @@
 #include "connect/worker/sink/sink_reader.hpp"
 #include "connect/worker/task/record_failure.hpp"
 #include "connect/worker/task/registry_wait.hpp"
-#include "connect/worker/task/side_thread.hpp"
 #include "connect/worker/task/task_memory.hpp"
 #include "connect/worker/topics/missing_inputs.hpp"
 
 namespace weir::connect::worker {
 namespace {
+
+constexpr std::size_t steps_max = 10'000;
 
 // The arguments and results of one put().
 struct put_call {
@@ -61,6 +64,7 @@ class sink_session {
                    .missing = missing_inputs(setup),
                    .masks = mask_watch(setup)} {
         batch_.count_max = wish.records_max;
+        pace_ = core::commit_pace(wish.commit_ms, base::steady_ms());
         if (wish.bytes_max > 0) wished_bytes_max_ = wish.bytes_max;
     }
 
@@ -71,6 +75,7 @@ class sink_session {
         if (went && only) went = begin_step(*only);
         while (went && !control_.is_ending() && !control_.is_paused())
             went = turn();
+        if (went && pace_.delays()) went = commit_before_stop();
         writer_.wait();
         if (control_.is_given_up()) return asked();
         (void)plugin_.close(stored_);
@@ -140,21 +145,36 @@ class sink_session {
         if (batch_.records.size() > count_before) advanced_at_ms_ = now_ms;
         if (batch_.is_full() || now_ms - put_at_ms_ >= idle_put_ms) {
             const bool may_commit = is_divisible() && !input_.queues().is_step_done();
-            return may_commit ? commit() : put();
+            return may_commit && pace_.has_elapsed(now_ms) ? commit() : put();
         }
         if (!input_.queues().is_step_done()) {
             const bool gives_up = is_limited_ && now_ms - advanced_at_ms_ > stall_ms_max;
             return gives_up ? std::unexpected(asked()) : input_.read();
         }
         const auto* next = is_limited_ ? nullptr : input_.cuts().next_step();
-        if (!steps_.empty()) {
-            const bool is_late = now_ms - began_at_ms_ >= interval_ms;
+        if (!steps_.empty() && (is_limited_ || is_commit_due(now_ms))) {
+            const bool is_late = now_ms - began_at_ms_ >= interval_ms || pace_.delays();
             if (next == nullptr || is_late || is_divisible()) return commit();
         }
         if (is_limited_) return std::unexpected(asked());
         if (next != nullptr) return begin_steps();
-        if (now_ms - committed_at_ms_ >= interval_ms && has_idle_progress()) return commit();
+        if (pace_.has_elapsed(now_ms, interval_ms) && has_idle_progress()) return commit();
         return input_.read();
+    }
+
+    bool is_commit_due(std::int64_t now_ms) const {
+        return pace_.has_elapsed(now_ms) || (pace_.is_urgent() && input_.is_past_backlog());
+    }
+
+    // Commits what has waited for its time, if the current step ends soon.
+    read_result commit_before_stop() {
+        is_limited_ = true;
+        read_result went;
+        while (went && !steps_.empty() && !control_.is_out_of_time(setup_.options->stop_timeout)) {
+            if (is_divisible()) return commit();
+            went = turn();
+        }
+        return went;
     }
 
     bool is_divisible() const { return !steps_.empty() && steps_.back().is_divisible; }
@@ -180,6 +200,12 @@ class sink_session {
         if (steps_.empty()) began_at_ms_ = advanced_at_ms_;
         if (stored_.empty()) stored_ = input_.positions();
         last_ = {.loading = step.loading, .unfinished = step.unfinished};
+        pace_.note_step(*step.loading);
+        // Earlier steps only let a bad record lose less work.
+        if (steps_.size() >= steps_max) {
+            core::join_steps(steps_[steps_max - 2], std::move(steps_.back()));
+            steps_.pop_back();
+        }
         steps_.push_back(std::move(step));
         return {};
     }
@@ -327,9 +353,12 @@ class sink_session {
         }
         add(metrics_.records_out, std::exchange(written_, 0));
         stored_ = std::move(positions);
-        committed_at_ms_ = base::steady_ms();
+        const auto now_ms = base::steady_ms();
+        const auto has_read = [](const weir_partition& each) { return each.offset > 0; };
+        pace_.note_commit(now_ms, input_.is_past_backlog() && has_begun_ &&
+                                      std::ranges::any_of(stored_, has_read));
         steps_.erase(steps_.begin(), steps_.end() - (input_.queues().is_step_done() ? 0 : 1));
-        if (is_divisible()) put_at_ms_ = committed_at_ms_;
+        if (is_divisible()) put_at_ms_ = now_ms;
         return {};
     }
 
@@ -352,6 +381,7 @@ class sink_session {
     cut_input input_;
     input_reports reports_;
     core::record_batch batch_;
+    core::commit_pace pace_;
     std::size_t wished_bytes_max_ = SIZE_MAX;
     std::vector<core::input_step> steps_;  // begun since the last commit
     core::input_step last_;                // only its lists, which are null before the first step
@@ -364,10 +394,9 @@ class sink_session {
     std::int64_t put_at_ms_ = base::steady_ms();
     std::int64_t advanced_at_ms_ = put_at_ms_;
     std::int64_t began_at_ms_ = 0;  // of the first of `steps_`
-    std::int64_t committed_at_ms_ = 0;
-    put_call call_;  // belongs to writer_ while that runs
+    put_call call_;                 // belongs to writer_ while that runs
     data::arena call_memory_;
-    side_thread writer_;
+    limits::side_thread writer_;
 };
 
 }  // namespace

@@ -4,11 +4,13 @@
 #include <memory>
 #include <string>
 
+#include "connect/files/disk.hpp"
 #include "connect/files/rows.hpp"
 #include "connect/sdk/host.hpp"
-#include "connectors/file/sink/disk.hpp"
 
 namespace weir::connectors::file::sink {
+
+using namespace connect::files;
 
 // The file is locked, and is empty or ends with a whole row.
 result<std::unique_ptr<writable>> open_appended(disk& on, const std::string& path,

@@ -6,12 +6,14 @@
 #include <deque>
 #include <future>
 
+#include "connect/files/disk.hpp"
 #include "connect/files/s3/object_store.hpp"
 #include "connect/files/spill_file.hpp"
-#include "connectors/file/sink/disk.hpp"
 #include "connectors/file/sink/index.hpp"
 
 namespace weir::connectors::file::sink {
+
+using namespace connect::files;
 
 struct upload_part {
     s3::upload_name upload;

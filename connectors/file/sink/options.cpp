@@ -66,37 +66,12 @@ void read_rows(const sdk::settings& from, row_options& rows, std::vector<finding
         wrong.emplace_back("final_delimiter", "cannot be false for the format csv");
 }
 
-void read_schema(const sdk::settings& from, sink_options& into, std::vector<finding>& wrong) {
-    auto& table = *into.table;
-    const auto columns = parse_columns(from.text("schema"), table.numeric);
-    if (!columns) return (void)wrong.emplace_back("schema", columns.error());
-    auto& layout = table.schema.emplace();
-    for (const auto& [is, uses_numeric_option] : *columns) {
-        layout.columns.push_back(is);
-        layout.origins.push_back(origin_named(is.name));
-        if (layout.origins.back() == column_origin::unchanged && is.kind != column_kind::list)
-            wrong.emplace_back("schema", "_unchanged must have the type text[]");
-        if (!uses_numeric_option || table.numeric.kind != column_kind::string) continue;
-        into.doubts.emplace_back(
-            "schema", "column \"" + is.name +
-                          "\" is a numeric without a precision of up to 38 digits, and is written "
-                          "as a string; give it one, or set numeric");
-    }
-}
-
 void read_table(const sdk::settings& from, sink_options& into, std::vector<finding>& wrong) {
     auto& table = into.table.emplace();
     table.fields = into.rows.fields;
-    table.rejects_unfit = from.text("unfit") == "reject";
     table.writes_tombstones = from.text("tombstone") == "write";
     table.separates_topics = into.path.has_topic();
-    const auto numeric = parse_type(from.text("numeric"), {.kind = column_kind::boolean});
-    const auto kind = numeric ? numeric->kind : column_kind::boolean;
-    if (kind == column_kind::string || kind == column_kind::float64 || kind == column_kind::decimal)
-        table.numeric = *numeric;
-    else
-        wrong.emplace_back("numeric", "must be string, double, or decimal(P,S) with P up to 38");
-    if (from.has("schema")) read_schema(from, into, wrong);
+    read_column_options(from, table, wrong, into.doubts);
     if (from.has("schema") && !table.fields.empty())
         wrong.emplace_back("fields", "cannot be combined with schema; name _key or _offset there");
     if (std::ranges::count(table.fields, record_field::headers) > 0)

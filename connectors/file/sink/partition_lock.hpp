@@ -7,9 +7,11 @@
 #include <memory>
 #include <string>
 
-#include "connectors/file/sink/disk.hpp"
+#include "connect/files/disk.hpp"
 
 namespace weir::connectors::file::sink {
+
+using namespace connect::files;
 
 // Remembers since when locks of other tasks have not changed.
 class lock_watch {

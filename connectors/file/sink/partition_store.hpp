@@ -6,12 +6,14 @@
 #include <deque>
 #include <unordered_map>
 
-#include "connectors/file/sink/disk.hpp"
+#include "connect/files/disk.hpp"
 #include "connectors/file/sink/index.hpp"
 #include "connectors/file/sink/options.hpp"
 #include "connectors/file/sink/partition_lock.hpp"
 
 namespace weir::connectors::file::sink {
+
+using namespace connect::files;
 
 class partition_store {
   public:

@@ -4,9 +4,11 @@
 
 #include <vector>
 
-#include "connectors/file/sink/disk.hpp"
+#include "connect/files/disk.hpp"
 
 namespace weir::connectors::file::sink {
+
+using namespace connect::files;
 
 class sink_file {
   public:

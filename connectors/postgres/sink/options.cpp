@@ -3,10 +3,10 @@
 #include <algorithm>
 
 #include "base/text/ascii.hpp"
-#include "base/text/avro_name.hpp"
 #include "base/text/lists.hpp"
 #include "base/text/percent.hpp"
 #include "base/text/placeholders.hpp"
+#include "connect/cdc/field_list.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -357,13 +357,7 @@ bool sink_options::writes(std::string_view topic, std::string_view column) const
     };
     for (const auto& each : excluded) {
         if (matches(each)) return false;
-        // A column stays excluded if its source begins to rename it for Avro.
-        const bool has_topic = each.starts_with(qualified.substr(0, topic.size() + 1));
-        auto name = each.substr(has_topic ? topic.size() + 1 : 0);
-        if (name.contains(':')) continue;
-        if (matches(base::adjusted_name(name, base::name_adjustment::avro_unicode))) return false;
-        std::ranges::replace(name, '.', '_');
-        if (matches(base::adjusted_name(name, base::name_adjustment::avro))) return false;
+        if (std::ranges::any_of(connect::cdc::columns_named_by(each, topic), matches)) return false;
     }
     // Entries for other topics do not restrict this one.
     const auto applies = [&](const std::string& each) {

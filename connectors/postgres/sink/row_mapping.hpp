@@ -3,13 +3,16 @@
 
 #include <set>
 
+#include "connect/cdc/event_parts.hpp"
+#include "connect/cdc/reduction.hpp"
 #include "connect/data/row_form.hpp"
 #include "connect/data/toast_placeholder.hpp"
 #include "connectors/postgres/sink/outline.hpp"
-#include "connectors/postgres/sink/reduction.hpp"
 #include "connectors/postgres/sink/value_text.hpp"
 
 namespace weir::connectors::postgres {
+
+using namespace connect::cdc;
 
 // What records have in common if they share a mapping.
 struct record_shape {
@@ -25,11 +28,6 @@ struct record_shape {
     std::set<std::string> former_columns = {};
 };
 
-// A member of an event's `source`, as text; empty if there is none.
-std::string_view source_member(const weir_record& record, std::string_view name);
-bool has_header(const weir_record& record, std::string_view name);
-// Empty if the record lacks that header, or its value is no text.
-std::string_view header_text(const weir_record& record, std::string_view name);
 // Whether the record's key has the members that `shape` expects.
 bool has_key_of(const record_shape& shape, const weir_record& record, const sink_options& options);
 std::vector<std::string> key_columns_of(const weir_record& record, key_mode keys,

@@ -2,10 +2,12 @@
 // numbers the rows, and each further one holds a column. Values are never part of the SQL. Pure.
 #pragma once
 
-#include "connectors/postgres/sink/reduction.hpp"
+#include "connect/cdc/reduction.hpp"
 #include "connectors/postgres/sink/target_table.hpp"
 
 namespace weir::connectors::postgres {
+
+using namespace connect::cdc;
 
 // `match` identifies the stored row: by its key, or by the two cells that `locate` returns.
 struct statement_row {

@@ -185,6 +185,7 @@ constexpr place places[] = {
     {"weir_sink_wish.cuts", offsetof(weir_sink_wish, cuts), 24},
     {"weir_sink_wish.bytes_max", offsetof(weir_sink_wish, bytes_max), 28},
     {"weir_sink_wish.keeps_records", offsetof(weir_sink_wish, keeps_records), 32},
+    {"weir_sink_wish.commit_ms", offsetof(weir_sink_wish, commit_ms), 36},
     {"weir_result", sizeof(weir_result), 24},
     {"weir_result.status", offsetof(weir_result, status), 0},
     {"weir_result.reserved", offsetof(weir_result, reserved), 4},

@@ -100,7 +100,7 @@ TEST(value_converter, reads_times_in_every_encoding) {
     const std::tuple<encoding, weir_kind, const char*> cases[] = {
         {encoding::untyped, WEIR_STRING, "1970-01-01T12:00:00Z"},
         {encoding::untyped, WEIR_STRING, "1970-01-01 17:30+0530"},
-        {encoding::untyped, WEIR_STRING, "1969-12-31T23:59:59,9999995-12"},
+        {encoding::untyped, WEIR_STRING, "1970-01-01T00:00:00,000000000-12"},
         {encoding::timestamp_ms, WEIR_JSON, "43200000"},
         {encoding::timestamp_ns, WEIR_JSON, "43200000000000"}};
     value_converter converter;
@@ -111,6 +111,11 @@ TEST(value_converter, reads_times_in_every_encoding) {
             value_fit::exact);
         EXPECT_EQ(number_in<std::int64_t>(out), noon_us) << text;
     }
+    std::string cut;
+    EXPECT_EQ(converter.append(data::make_string("1970-01-01T11:59:59.999999999Z"), {},
+                               type_of("timestamp"), cut),
+              value_fit::nearest);
+    EXPECT_EQ(number_in<std::int64_t>(cut), noon_us - 1);
     for (const auto* wrong : {"1970-02-29", "1970-01-01T", "1970-01-01T12:00:00.", "01/02/1970",
                               "1970-01-01T25:00", "1970-01-01T12:00+5", "1970-01-01T12:00 CET"})
         EXPECT_FALSE(base::parse_iso_moment(wrong)) << wrong;

@@ -31,7 +31,7 @@ weir_test(postgres_source_publication_test source/source_publication_test.cpp so
   private_server.cpp LINK weir_connector_postgres weir_plugin)
 weir_test(postgres_verbs_test source/snapshot/request_test.cpp verify/verify_test.cpp
   source/signals/signal_test.cpp LINK weir_connector_postgres)
-weir_test(postgres_sink_test sink/reduction_test.cpp sink/value_text_test.cpp sink/sink_test.cpp
+weir_test(postgres_sink_test sink/value_text_test.cpp sink/sink_test.cpp
   sink/evolution_plan_test.cpp sink/written_columns_test.cpp private_server.cpp
   sink/keyless_loads_test.cpp
   LINK weir_connector_postgres weir_converters weir_connector_suite)

@@ -10,7 +10,7 @@
 #include <random>
 #include <string>
 
-#include "connectors/file/sink/disk.hpp"
+#include "connect/files/disk.hpp"
 
 namespace weir::connectors::file::sink::test {
 

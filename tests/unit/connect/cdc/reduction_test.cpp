@@ -1,6 +1,6 @@
 // Goal: the net changes of a batch give the table that its writes give one by one. Method: seeded
 // random writes, applied both ways to a table in memory.
-#include "connectors/postgres/sink/reduction.hpp"
+#include "connect/cdc/reduction.hpp"
 
 #include <gtest/gtest.h>
 
@@ -9,11 +9,11 @@
 
 #include "base/prng.hpp"
 
-namespace weir::connectors::postgres {
+namespace weir::connect::cdc {
 namespace {
 
 // A row is one letter for each cell: the key first; '-' is absent, '?' unchanged, '0' the default.
-sink_row cells_of(const std::string& letters, connect::data::arena& memory) {
+sink_row cells_of(const std::string& letters, data::arena& memory) {
     const auto row = memory.take_array<sink_cell>(letters.size());
     for (std::size_t index = 0; index < row.size(); ++index) {
         row[index] = sink_cell::of(memory.copy(letters.substr(index, 1)));
@@ -40,7 +40,7 @@ TEST(reduction, keyed_changes_equal_their_writes) {
     for (std::uint64_t seed = 0; seed < 3000; ++seed) {
         base::prng random(seed);
         const auto pick = [&](std::string_view from) { return from[random.below(from.size())]; };
-        connect::data::arena memory;
+        data::arena memory;
         const keyed_rows first = {{'a', "aAB"}, {'b', "bCD"}, {'c', "cEF"}};
         auto expected = first;
         std::vector<row_write> writes(1 + random.below(12));
@@ -77,7 +77,7 @@ TEST(reduction, keyed_changes_equal_their_writes) {
 TEST(reduction, keyless_changes_equal_their_writes) {
     for (std::uint64_t seed = 0; seed < 2000; ++seed) {
         base::prng random(seed);
-        connect::data::arena memory;
+        data::arena memory;
         std::multiset<std::string> table = {"a", "a", "b"};
         auto expected = table;
         std::vector<row_write> writes(1 + random.below(12));
@@ -100,7 +100,7 @@ TEST(reduction, keyless_changes_equal_their_writes) {
 }
 
 TEST(reduction, an_unchanged_cell_of_a_deleted_row_is_an_orphan) {
-    connect::data::arena memory;
+    data::arena memory;
     const row_write writes[] = {{.before = cells_of("a-", memory)},
                                 {.after = cells_of("a?", memory)}};
     const std::size_t key[] = {0};
@@ -111,4 +111,4 @@ TEST(reduction, an_unchanged_cell_of_a_deleted_row_is_an_orphan) {
 }
 
 }  // namespace
-}  // namespace weir::connectors::postgres
+}  // namespace weir::connect::cdc

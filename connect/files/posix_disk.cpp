@@ -11,10 +11,10 @@
 #include <utility>
 #include <vector>
 
+#include "connect/files/disk.hpp"
 #include "connect/limits/process_limits.hpp"
-#include "connectors/file/sink/disk.hpp"
 
-namespace weir::connectors::file::sink {
+namespace weir::connect::files {
 namespace {
 
 bool heals(int code) {
@@ -69,7 +69,7 @@ class descriptor {
 };
 
 descriptor open_file(const std::string& path, int flags) {
-    if (connect::limits::lacks_descriptors(connect::limits::priority::running)) {
+    if (limits::lacks_descriptors(limits::priority::running)) {
         errno = EMFILE;
         return descriptor(-1);
     }
@@ -294,4 +294,4 @@ result<> may_write_below(const std::string& directory) {
     return {};
 }
 
-}  // namespace weir::connectors::file::sink
+}  // namespace weir::connect::files

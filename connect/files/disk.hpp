@@ -1,4 +1,4 @@
-// disk: the calls of the machine that the file sink makes, behind an interface, so that tests have
+// disk: the calls of the machine that the sinks make, behind an interface, so that tests have
 // a disk that fills up, breaks and crashes. One thread at a time.
 #pragma once
 
@@ -12,9 +12,7 @@
 #include "connect/files/failure.hpp"
 #include "connect/sdk/confinement.hpp"
 
-namespace weir::connectors::file::sink {
-
-using namespace connect::files;
+namespace weir::connect::files {
 
 // A file open for writing at its end. Its destructor closes it, and does nothing else.
 class writable {
@@ -72,4 +70,4 @@ std::unique_ptr<disk> make_posix_disk(bool sync, sdk::confinement limits = {});
 [[nodiscard]] result<> may_write_below(const std::string& directory);
 bool is_directory(const std::string& path);
 
-}  // namespace weir::connectors::file::sink
+}  // namespace weir::connect::files

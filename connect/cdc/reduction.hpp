@@ -11,7 +11,7 @@
 
 #include "connect/data/arena.hpp"
 
-namespace weir::connectors::postgres {
+namespace weir::connect::cdc {
 
 // The values are the letters of a row's layout, by which statements are chosen.
 enum class cell_state : char {
@@ -72,6 +72,6 @@ struct reduction_rules {
 };
 
 reduced_batch reduce_writes(std::span<const row_write> writes, const reduction_rules& rules,
-                            connect::data::arena& memory);
+                            data::arena& memory);
 
-}  // namespace weir::connectors::postgres
+}  // namespace weir::connect::cdc

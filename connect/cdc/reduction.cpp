@@ -1,11 +1,11 @@
-#include "connectors/postgres/sink/reduction.hpp"
+#include "connect/cdc/reduction.hpp"
 
 #include <algorithm>
 #include <bit>
 #include <functional>
 #include <utility>
 
-namespace weir::connectors::postgres {
+namespace weir::connect::cdc {
 namespace {
 
 // A number for each row, by its key or, without a key, by all its cells. References stay valid.
@@ -68,7 +68,7 @@ class row_index {
 class batch_reducer {
   public:
     batch_reducer(std::span<const row_write> writes, const reduction_rules& rules,
-                  connect::data::arena& memory)
+                  data::arena& memory)
         : writes_(writes), rules_(rules), memory_(memory), slots_(rules.key, 2 * writes.size()) {}
 
     reduced_batch run() {
@@ -153,7 +153,7 @@ class batch_reducer {
 
     std::span<const row_write> writes_;
     const reduction_rules& rules_;
-    connect::data::arena& memory_;
+    data::arena& memory_;
     reduced_batch out_;
     row_index slots_;  // the change with a key, or without a key the latest one with these cells
     std::vector<std::size_t> next_equal_;  // by change: a stack of the equal rows without a key
@@ -166,8 +166,8 @@ bool has_unchanged(sink_row row) {
 }
 
 reduced_batch reduce_writes(std::span<const row_write> writes, const reduction_rules& rules,
-                            connect::data::arena& memory) {
+                            data::arena& memory) {
     return batch_reducer(writes, rules, memory).run();
 }
 
-}  // namespace weir::connectors::postgres
+}  // namespace weir::connect::cdc

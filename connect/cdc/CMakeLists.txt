@@ -1,0 +1,1 @@
+weir_plugin_library(weir_cdc event_parts.cpp field_list.cpp reduction.cpp LINK weir_data)

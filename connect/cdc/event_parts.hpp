@@ -1,0 +1,16 @@
+// event_parts: the headers and the source block of a record in the form WEIR_FORM_ROWS. Pure.
+#pragma once
+
+#include <string_view>
+
+#include "connect/abi/plugin.h"
+
+namespace weir::connect::cdc {
+
+// A member of an event's `source`, as text; empty if there is none.
+std::string_view source_member(const weir_record& record, std::string_view name);
+bool has_header(const weir_record& record, std::string_view name);
+// Empty if the record lacks that header, or its value is no text.
+std::string_view header_text(const weir_record& record, std::string_view name);
+
+}  // namespace weir::connect::cdc

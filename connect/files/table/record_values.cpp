@@ -1,0 +1,96 @@
+#include "connect/files/table/record_values.hpp"
+
+#include "base/text/ascii.hpp"
+#include "base/text/equal.hpp"
+#include "connect/data/row_form.hpp"
+#include "connect/files/value_text.hpp"
+
+namespace weir::connect::files {
+
+using origin = column_origin;
+
+weir_value record_value(const weir_record& record, const weir_value& key, column_origin from,
+                        const column& to, data::arena& memory) {
+    const data::row_form form(record.value);
+    switch (from) {
+        case origin::topic:
+            return data::make_string(data::view(record.topic));
+        case origin::partition:
+            return data::make_integer(WEIR_INT64, record.partition);
+        case origin::offset:
+            return data::make_integer(WEIR_INT64, record.offset);
+        case origin::timestamp:
+            return record.timestamp_ms < 0 ? data::make_null()
+                                           : data::make_integer(WEIR_INT64, record.timestamp_ms);
+        case origin::operation: {
+            const char letter = form.is_absent() ? 'd' : form.op();
+            return letter == 0 ? data::make_null() : data::make_string(memory.copy({&letter, 1}));
+        }
+        default:
+            break;
+    }
+    auto bytes = from == origin::key ? key : form.bytes();
+    if (data::is_null(bytes) || to.kind == column_kind::binary) return bytes;
+    const auto text = data::text(bytes);
+    if (from == origin::value && !form.is_text() &&
+        (text.starts_with('\0') || !base::trim(text).ends_with('}')))
+        return form.is_event() ? form.event() : form.row();  // Avro
+    // A number or a time is read from the text.
+    if (to.kind != column_kind::string && to.kind != column_kind::json) bytes.kind = WEIR_STRING;
+    return bytes;
+}
+
+value_source record_source(column_origin from, const column& to, const value_source& row) {
+    if (from == origin::timestamp && !is_number(to)) return {.is = data::encoding::timestamp_ms};
+    if (from != origin::value) return {};
+    // The value is a row, or a change event of such rows.
+    auto out = row;
+    for (const auto* name : {"before", "after"})
+        out.children.emplace_back(row).name = name;
+    return out;
+}
+
+weir_value key_object(std::string_view key, data::arena& memory) {
+    std::vector<json_field> fields;
+    if (!read_json_object(key, fields)) return data::make_null();
+    if (fields.size() == 2 && fields[0].name == "schema" && fields[1].name == "payload") {
+        const auto payload = fields[1].value;
+        if (!read_json_object(payload, fields)) return data::make_null();
+    }
+    std::erase_if(fields, [](const json_field& each) {
+        return each.value.starts_with('{') || each.value.starts_with('[') || each.value == "null";
+    });
+    const auto pairs = memory.take_array<weir_value>(2 * fields.size());
+    for (std::size_t index = 0; index < fields.size(); ++index) {
+        const auto json = fields[index].value;
+        std::string text;
+        append_json_text(text, json);
+        const bool is_number = json.starts_with('-') || base::is_digit(json.front());
+        pairs[2 * index] = data::make_string(memory.copy(fields[index].name));
+        pairs[2 * index + 1] =
+            data::make_text(is_number ? WEIR_JSON : WEIR_STRING, memory.copy(text));
+    }
+    return data::make_map(pairs);
+}
+
+const weir_value* find_member(const weir_value& row, std::string_view name, std::size_t& hint) {
+    const auto is_at = [&](std::size_t at) {
+        return base::equal_names(data::text(row.of.items[2 * at]), name);
+    };
+    if (hint < row.count && is_at(hint)) return &row.of.items[2 * hint + 1];
+    for (std::size_t at = row.count; at-- > 0;) {
+        if (is_at(at)) return &row.of.items[2 * (hint = at) + 1];
+    }
+    return nullptr;
+}
+
+std::vector<std::string_view> omitted_columns(const weir_schema* row) {
+    std::vector<std::string_view> out;
+    for (std::uint32_t index = 0; row != nullptr && index < row->parameter_count; ++index) {
+        const auto& each = row->parameters[index];
+        if (data::view(each.key) == data::omitted_hint) out.push_back(data::view(each.value));
+    }
+    return out;
+}
+
+}  // namespace weir::connect::files
