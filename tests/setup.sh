@@ -21,7 +21,7 @@ tests=(
 # The runtime needs the current libc, and an upgrade of its headers means a complete rebuild.
 sanitizers=(libclang-rt-19-dev llvm-19 python3-psycopg2)
 # The packages of each optional connector: [NAME]="PACKAGE...".
-declare -A optional=([lake]="python3-pip")
+declare -A optional=([lake]="python3-pip" [iceberg]="python3-pip libroaring-dev libxxhash-dev")
 # Apache Arrow, from the wheel of its makers, by the machine's architecture.
 arrow_version=26.0.1
 declare -A arrow_hashes=(
@@ -40,7 +40,7 @@ add_connector() {
     fi
     read -ra more <<< "${optional[$name]}"
     packages+=("${more[@]}")
-    [ "$name" != lake ] || wants_arrow=1
+    case $name in lake | iceberg) wants_arrow=1 ;; esac
   done
 }
 while [ $# -gt 0 ]; do

@@ -18,6 +18,20 @@ struct failure {
 template <class T = void>
 using result = std::expected<T, failure>;
 
+// The error, or success without the value.
+template <class T, class Error>
+std::expected<void, Error> status_of(const std::expected<T, Error>& from) {
+    if (!from) return std::unexpected(from.error());
+    return {};
+}
+
+// The error, or else `value`.
+template <class T>
+result<T> with_value(const result<>& done, T value) {
+    if (!done) return std::unexpected(done.error());
+    return value;
+}
+
 inline sdk::outcome outcome_of(const failure& from) {
     if (from.needs_restart) return sdk::restart(from.reason);
     return from.heals ? sdk::retry(from.reason) : sdk::fatal(from.reason);

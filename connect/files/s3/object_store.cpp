@@ -122,7 +122,7 @@ std::unexpected<failure> object_store::failed(const call& what, const reply& got
     } else if (got.code == "RequestTimeTooSkewed") {
         reason += "; correct this machine's clock";
     } else if (got.code == "NoSuchBucket") {
-        reason += "; create the bucket, or correct path";
+        reason += "; create the bucket, or correct its name";
     } else if (got.status == 401 || got.status == 403 || got.code.contains("Token")) {
         reason += "; the credentials are from " + got.login_source;
         if (got.code.empty() || got.code == "AccessDenied")
@@ -156,20 +156,19 @@ result<std::string> object_store::get_range(const std::string& key, std::uint64_
     const auto range = "bytes=" + std::to_string(offset) + "-" + std::to_string(offset + size - 1);
     const call what{"read", "GET", key, {}, {{"range", range}}};
     auto got = perform(what);
+    if (got.code == "NoSuchKey") return restart_for(url_of(key) + " is missing");
     if (!is_success(got.status) || !got.failure.empty()) return failed(what, got);
     if (got.body.size() != size || (got.status != 206 && offset > 0))
         return retry_for("the response for " + url_of(key) + " lacks the requested " + range);
     return std::move(got.body);
 }
 
-result<std::vector<std::string>> object_store::list(const std::string& prefix,
-                                                    bool stops_at_slash) {
+result<std::vector<std::string>> object_store::list(const std::string& prefix) {
     std::vector<std::string> out;
     std::string token;
     do {
-        call what{"list", "GET", {}, "encoding-type=url&list-type=2&prefix="};
+        call what{"list", "GET", {}, "delimiter=%2F&encoding-type=url&list-type=2&prefix="};
         web::percent_encode(prefix, what.query);
-        if (stops_at_slash) what.query += "&delimiter=%2F";
         if (!token.empty()) web::percent_encode(token, what.query += "&continuation-token=");
         const auto got = perform(what);
         const std::string_view body = got.body;

@@ -36,8 +36,8 @@ class object_store {
     result<std::optional<stored_object>> head(const std::string& key);
     // The object must have these bytes, and they must be fewer than client_options::body_bytes_max.
     result<std::string> get_range(const std::string& key, std::uint64_t offset, std::uint64_t size);
-    // The keys that begin with `prefix`; with `stops_at_slash`, each up to its next slash.
-    result<std::vector<std::string>> list(const std::string& prefix, bool stops_at_slash);
+    // The keys that begin with `prefix`, each up to its next slash.
+    result<std::vector<std::string>> list(const std::string& prefix);
     result<> put(const std::string& key, std::string body);
     // Replaces the object with that ETag, or creates one if `etag` is empty. Returns the new ETag,
     // or nothing if the condition fails.

@@ -52,6 +52,10 @@ std::string environment(const char* name) {
     return std::string(base::trim(value == nullptr ? "" : value));
 }
 
+bool is_bucket_name(std::string_view name) {
+    return !name.empty() && has_only(name, ".-_");
+}
+
 std::string default_profile_name() {
     return first_of({environment("AWS_PROFILE"), "default"});
 }
@@ -105,7 +109,7 @@ store_options read_options(const sdk::settings& given, std::string bucket,
                            const web::report_function& report) {
     constexpr std::size_t index_bytes_max = std::size_t{64} << 20;
     store_options out{.bucket = std::move(bucket), .login = read_login(given, report)};
-    if (out.bucket.empty() || !has_only(out.bucket, ".-_"))
+    if (!is_bucket_name(out.bucket))
         report("path", "must begin with s3://BUCKET/, and the bucket cannot have placeholders");
     out.place = {given.text("s3.endpoint"), given.text("s3.region"), {}};
     if (given.has("s3.path_style")) out.place.uses_path = given.boolean("s3.path_style");

@@ -106,6 +106,7 @@ struct store_options {
 
 store_options read_options(const sdk::settings& given, std::string bucket,
                            const web::report_function& report);
+bool is_bucket_name(std::string_view name);
 // Sets the root and the region for its bucket and place.
 void locate(store_options& into, const web::report_function& report);
 

@@ -84,8 +84,9 @@ std::expected<column, std::string> parse_decimal(std::string_view modifiers, con
     return out.precision <= precision_max ? out : other;
 }
 
-// Splits at the commas outside brackets and quotes.
-std::vector<std::string_view> definitions_of(std::string_view text) {
+}  // namespace
+
+std::vector<std::string_view> split_list(std::string_view text) {
     std::vector<std::string_view> out;
     int depth = 0;
     bool is_quoted = false;
@@ -120,8 +121,6 @@ std::string take_name(std::string_view& definition) {
     }
     return name;
 }
-
-}  // namespace
 
 column list_of(column element) {
     auto name = std::exchange(element.name, "element");
@@ -216,7 +215,7 @@ std::expected<std::vector<column_list_entry>, std::string> parse_columns(std::st
     if (text.starts_with('(') && text.ends_with(')')) text = text.substr(1, text.size() - 2);
     std::vector<column_list_entry> out;
     std::set<std::string> names;
-    for (auto definition : definitions_of(text)) {
+    for (auto definition : split_list(text)) {
         const auto name = take_name(definition);
         if (name.empty())
             return std::unexpected("column " + std::to_string(out.size() + 1) + " has no name");

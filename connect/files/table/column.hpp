@@ -65,6 +65,11 @@ column widened(const column& first, const column& second);
 // precision of up to 38 digits.
 std::expected<column, std::string> parse_type(std::string_view text, const column& numeric);
 
+// Splits at the commas outside brackets and quotes, and trims the items.
+std::vector<std::string_view> split_list(std::string_view text);
+// Removes a name, which may be in double quotes, from the front. Empty if there is none.
+std::string take_name(std::string_view& definition);
+
 struct column_list_entry {
     column is;
     bool uses_numeric_option = false;

@@ -210,10 +210,7 @@ table_layout record_table::wanted_layout(const record_shape& shape, const table_
         auto row = describe_row(*shape.schema, options_.numeric);
         for (const auto& name : row.unlimited_numerics) {
             if (options_.numeric.kind != column_kind::string) break;
-            warn("numeric " + name,
-                 "column " + base::json::quoted(name) +
-                     " is a numeric without a precision of up to 38 digits, and is written as a "
-                     "string; to change that, set numeric to \"double\" or \"decimal(P,S)\"");
+            warn("numeric " + name, unlimited_numeric_warning(name));
         }
         out.add_fields(options_.fields, &row.fields.is);
         for (auto& each : row.fields.is.children) {
@@ -414,11 +411,7 @@ bool record_table::accepts_unfit(const weir_record& record, const column& to, va
         return false;
     }
     ++unfit_count_;
-    warn("unfit " + to.name,
-         "a value for " + subject + " " + why + ", so " +
-             (fit == value_fit::absent ? "null" : "the nearest value") + " is written, first at " +
-             std::string(data::view(record.topic)) + "-" + std::to_string(record.partition) + "@" +
-             std::to_string(record.offset) + "; unfit = \"reject\" makes such records bad");
+    warn("unfit " + to.name, unfit_warning(subject + " " + why, fit, record));
     return true;
 }
 

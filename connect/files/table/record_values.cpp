@@ -1,5 +1,6 @@
 #include "connect/files/table/record_values.hpp"
 
+#include "base/json/escape.hpp"
 #include "base/text/ascii.hpp"
 #include "base/text/equal.hpp"
 #include "connect/data/row_form.hpp"
@@ -91,6 +92,19 @@ std::vector<std::string_view> omitted_columns(const weir_schema* row) {
         if (data::view(each.key) == data::omitted_hint) out.push_back(data::view(each.value));
     }
     return out;
+}
+
+std::string unlimited_numeric_warning(std::string_view column) {
+    return "column " + base::json::quoted(column) +
+           " is a numeric without a precision of up to 38 digits, and is written as a string; to "
+           "change that, set numeric to \"double\" or \"decimal(P,S)\"";
+}
+
+std::string unfit_warning(const std::string& subject, value_fit fit, const weir_record& first) {
+    return "a value for " + subject + ", so " +
+           (fit == value_fit::absent ? "null" : "the nearest value") + " is written, first at " +
+           std::string(data::view(first.topic)) + "-" + std::to_string(first.partition) + "@" +
+           std::to_string(first.offset) + "; unfit = \"reject\" makes such records bad";
 }
 
 }  // namespace weir::connect::files

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "connect/files/table/table_layout.hpp"
-#include "connect/files/table/typed_field.hpp"
+#include "connect/files/table/value_converter.hpp"
 
 namespace weir::connect::files {
 
@@ -21,5 +21,9 @@ weir_value key_object(std::string_view key, data::arena& memory);
 const weir_value* find_member(const weir_value& row, std::string_view name, std::size_t& hint);
 // The unchanged TOAST columns that rows of this schema lack.
 std::vector<std::string_view> omitted_columns(const weir_schema* row);
+
+std::string unlimited_numeric_warning(std::string_view column);
+// `subject` is as in "column "a" (date) is infinite".
+std::string unfit_warning(const std::string& subject, value_fit fit, const weir_record& first);
 
 }  // namespace weir::connect::files

@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "base/time/clock.hpp"
-#include "connect/limits/side_thread.hpp"
 #include "connect/worker/core/commit_pace.hpp"
 #include "connect/worker/cuts/cut_input.hpp"
 #include "connect/worker/cuts/queued_message.hpp"
@@ -13,6 +12,7 @@
 #include "connect/worker/sink/sink_reader.hpp"
 #include "connect/worker/task/record_failure.hpp"
 #include "connect/worker/task/registry_wait.hpp"
+#include "connect/worker/task/side_thread.hpp"
 #include "connect/worker/task/task_memory.hpp"
 #include "connect/worker/topics/missing_inputs.hpp"
 
@@ -396,7 +396,7 @@ class sink_session {
     std::int64_t began_at_ms_ = 0;  // of the first of `steps_`
     put_call call_;                 // belongs to writer_ while that runs
     data::arena call_memory_;
-    limits::side_thread writer_;
+    side_thread writer_;
 };
 
 }  // namespace

@@ -11,7 +11,7 @@
 
 #include "connect/limits/threads.hpp"
 
-namespace weir::connect::limits {
+namespace weir::connect::worker {
 
 class side_thread {
   public:
@@ -26,7 +26,7 @@ class side_thread {
 
     void start(std::function<void()> job) {
         wait();
-        if (!thread_.joinable()) thread_ = start_thread([this] { serve(); });
+        if (!thread_.joinable()) thread_ = limits::start_thread([this] { serve(); });
         const std::scoped_lock lock(mutex_);
         job_ = std::move(job);
         changed_.notify_all();
@@ -62,4 +62,4 @@ class side_thread {
     std::jthread thread_;
 };
 
-}  // namespace weir::connect::limits
+}  // namespace weir::connect::worker

@@ -1,0 +1,159 @@
+#include "connectors/iceberg/core/ledger.hpp"
+
+#include "base/text/numbers.hpp"
+
+namespace weir::connectors::iceberg {
+namespace {
+
+constexpr const char* offsets_property = "weir.offsets";
+constexpr const char* state_property = "weir.state";
+constexpr const char* head_property = "weir.snapshot";
+constexpr const char* definition_property = "weir.definition";
+constexpr int definition_version = 1;
+
+json offsets_json(const offset_map& offsets) {
+    auto out = json::array();
+    for (const auto& [partition, offset] : offsets) {
+        out.push_back(json::object({{"topic", partition.first},
+                                    {"topic_id", offset.topic_id},
+                                    {"partition", partition.second},
+                                    {"next_offset", offset.next}}));
+    }
+    return out;
+}
+
+result<> read_progress(const property_map& from, table_ledger& into) {
+    const auto text = property_of(from, offsets_property);
+    const auto offsets = json::parse(text.empty() ? "[]" : text).value_or(json());
+    if (!offsets.is_array()) return refuse("its property weir.offsets is damaged");
+    for (const auto& each : offsets.items()) {
+        into.offsets[{std::string(each["topic"].string()), int_of(each["partition"])}] = {
+            static_cast<std::uint32_t>(each["topic_id"].integer().value_or(0)),
+            each["next_offset"].integer().value_or(-1)};
+    }
+    into.is_loading = property_of(from, state_property) == "loading";
+    return {};
+}
+
+json definition_json(const table_ledger& ledger) {
+    auto origins = json::object();
+    for (const auto& [id, origin] : ledger.origins)
+        origins.set(std::to_string(id), origin);
+    auto key = json::object();
+    for (const auto& [name, source] : ledger.key_sources) {
+        key.set(name, json::object({{"encoding", std::string(1, static_cast<char>(source.is))},
+                                    {"scale", source.scale},
+                                    {"array", source.is_array},
+                                    {"exact", source.is_exact}}));
+    }
+    return json::object({{"version", definition_version},
+                         {"owns_rows", ledger.owns_rows},
+                         {"copy", ledger.is_copy},
+                         {"origins", std::move(origins)},
+                         {"absent", json::array_of(ledger.absent_fields)},
+                         {"key", std::move(key)},
+                         {"partition_by", ledger.partition_by},
+                         {"siblings", names_json(ledger.siblings)},
+                         {"problem_ms", ledger.problem_ms}});
+}
+
+result<> read_definition(const std::string& text, table_ledger& into) {
+    if (text.empty()) return {};
+    const auto from = json::parse(text).value_or(json());
+    if (from["version"].integer() != definition_version)
+        return refuse("its property weir.definition is damaged, or is of a later version of Weir");
+    into.owns_rows = from["owns_rows"].is_true();
+    into.is_copy = from["copy"].is_true();
+    for (const auto& [id, origin] : from["origins"].members())
+        into.origins[base::parse_number<int>(id).value_or(0)] = origin.string();
+    for (const auto& [name, source] : from["key"].members()) {
+        const auto letter = source["encoding"].string();
+        into.key_sources[name] = {
+            .is = static_cast<connect::data::encoding>(letter.empty() ? '?' : letter.front()),
+            .scale = static_cast<std::int16_t>(int_of(source["scale"])),
+            .is_array = source["array"].is_true(),
+            .is_exact = source["exact"].is_true()};
+    }
+    for (const auto& each : from["absent"].items())
+        into.absent_fields.insert(int_of(each));
+    into.partition_by = from["partition_by"].string();
+    into.siblings = read_names(from["siblings"]);
+    into.problem_ms = from["problem_ms"].integer().value_or(0);
+    return {};
+}
+
+}  // namespace
+
+json names_json(const std::vector<table_name>& names) {
+    auto out = json::array();
+    for (const auto& each : names)
+        out.push_back(
+            json::object({{"namespace", json::array_of(each.space)}, {"name", each.table}}));
+    return out;
+}
+
+std::vector<table_name> read_names(const json& array) {
+    std::vector<table_name> out;
+    for (const auto& each : array.items()) {
+        auto& name = out.emplace_back(table_name{.table = std::string(each["name"].string())});
+        for (const auto& level : each["namespace"].items())
+            name.space.emplace_back(level.string());
+    }
+    return out;
+}
+
+property_map ledger_summary(const table_ledger& ledger, const std::string& run) {
+    return {{sink_property, ledger.sink},
+            {run_property, run},
+            {state_property, ledger.is_loading ? "loading" : "streaming"},
+            {offsets_property, offsets_json(ledger.offsets).dump()}};
+}
+
+property_map ledger_properties(const table_ledger& ledger, const std::string& run,
+                               std::int64_t head) {
+    auto out = ledger_summary(ledger, run);
+    out[head_property] = std::to_string(head);
+    out[definition_property] = definition_json(ledger).dump();
+    if (!ledger.problem.empty()) out[problem_property] = ledger.problem;
+    return out;
+}
+
+bool is_replace(const snapshot& of) {
+    return property_of(of.summary, "operation") == "replace";
+}
+
+result<found_ledger> read_ledger(const table_metadata& table) {
+    const auto& properties = table.properties;
+    found_ledger out{{.sink = property_of(properties, sink_property),
+                      .problem = property_of(properties, problem_property)}};
+    if (out.ledger.sink.empty()) return found_ledger();
+    auto read = read_definition(property_of(properties, definition_property), out.ledger);
+    if (!read) return std::unexpected(read.error());
+    const auto head = base::parse_number<std::int64_t>(property_of(properties, head_property))
+                          .value_or(no_snapshot);
+    const auto* progress = &properties;
+    // Without the head among the ancestors, the table was rolled back, or others have expired it.
+    bool is_rolled_back = table.find(head) != nullptr;
+    for (const auto* each : table.ancestors()) {
+        if (each->id == head) {
+            is_rolled_back = false;
+            break;
+        }
+        if (property_of(each->summary, sink_property) == out.ledger.sink) {
+            progress = &each->summary;
+            out.schema_id = each->schema_id;
+            break;
+        }
+        out.has_foreign_changes |= !is_replace(*each);
+    }
+    const bool precedes_sink = is_rolled_back && progress == &properties;
+    if (precedes_sink && out.ledger.owns_rows && table.current != no_snapshot)
+        return refuse(
+            "it was rolled back to a snapshot whose offsets are unknown; roll it back to one that "
+            "has weir.offsets, or drop it");
+    if (!precedes_sink) read = read_progress(*progress, out.ledger);
+    if (!read) return std::unexpected(read.error());
+    return out;
+}
+
+}  // namespace weir::connectors::iceberg

@@ -1,0 +1,65 @@
+// ledger: what the sink stores in a table about its own progress. FORMAT.md specifies it. Pure.
+#pragma once
+
+#include "connect/files/table/typed_field.hpp"
+#include "connectors/iceberg/format/metadata.hpp"
+
+namespace weir::connectors::iceberg {
+
+inline constexpr const char* sink_property = "weir.sink";
+inline constexpr const char* run_property = "weir.run";
+inline constexpr const char* commit_property = "weir.commit";
+inline constexpr const char* problem_property = "weir.problem";
+
+struct stored_offset {
+    std::uint32_t topic_id = 0;  // 0: unknown
+    std::int64_t next = -1;
+
+    bool operator==(const stored_offset&) const = default;
+};
+// By topic and partition.
+using offset_map = std::map<std::pair<std::string, std::int32_t>, stored_offset>;
+
+// By field ID: "OID.ATTNUM" of the column in the source.
+using field_origins = std::map<int, std::string>;
+
+struct table_ledger {
+    std::string sink = {};  // empty: no sink has written the table
+    offset_map offsets = {};
+    bool is_loading = false;
+
+    bool owns_rows = false;  // the table was empty when the sink began
+    bool is_copy = false;    // of a captured table or a view
+    field_origins origins = {};
+    std::set<int> absent_fields = {};  // that the latest changes without a definition lack
+    // How keys encode these columns. A tombstone does not say so.
+    std::map<std::string, value_source> key_sources = {};
+    std::string partition_by = {};          // as last applied
+    std::vector<table_name> siblings = {};  // other tables that its topics feed
+
+    std::string problem = {};
+    // Above 0: a load that begins after this time ends the problem. A truncate ends any.
+    std::int64_t problem_ms = 0;
+};
+
+json names_json(const std::vector<table_name>& names);
+std::vector<table_name> read_names(const json& array);
+
+// For a snapshot's summary.
+property_map ledger_summary(const table_ledger& ledger, const std::string& run);
+// For the table's properties. `head` is the snapshot that the ledger describes.
+property_map ledger_properties(const table_ledger& ledger, const std::string& run,
+                               std::int64_t head);
+
+struct found_ledger {
+    table_ledger ledger;
+    // If the table was rolled back, the schema of that time; otherwise -1.
+    int schema_id = -1;
+    bool has_foreign_changes = false;  // of rows, since the sink's last snapshot
+};
+result<found_ledger> read_ledger(const table_metadata& table);
+
+// Whether it has only moved rows between files.
+bool is_replace(const snapshot& of);
+
+}  // namespace weir::connectors::iceberg

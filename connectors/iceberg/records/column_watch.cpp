@@ -1,0 +1,54 @@
+#include "connectors/iceberg/records/column_watch.hpp"
+
+#include <algorithm>
+
+#include "connect/data/row_form.hpp"
+#include "connect/files/table/record_values.hpp"
+
+namespace weir::connectors::iceberg {
+
+void watch_columns(run_context& context, table& target, const std::vector<column>& before,
+                   const wanted_table& wanted, const weir_record& record) {
+    auto& ledger = target.ledger;
+    if (!ledger.origins.empty()) return;
+    const data::row_form value(record.value);
+    const auto omitted = omitted_columns(value.row().schema);
+    std::string lost;
+    std::string gained;
+    std::string returned;
+    for (const auto& each : target.columns()) {
+        const auto has_name = [&](const wanted_column& other) {
+            return other.is.name == each.name;
+        };
+        const auto quoted = base::json::quoted(each.name);
+        if (std::ranges::any_of(wanted.columns, has_name) ||
+            std::ranges::count(omitted, each.name) > 0) {
+            if (std::ranges::count(before, each.name, &column::name) == 0) gained = quoted;
+            if (ledger.absent_fields.erase(each.id) > 0) returned = quoted;
+        } else if (origin_named(each.name) == column_origin::member &&
+                   ledger.absent_fields.insert(each.id).second) {
+            lost = quoted;
+            context.waits.host().warn(
+                "table " + target.name().text() + ": the records no longer have the column " +
+                lost + ", so it is null in the rows that they write; drop it if it is not needed");
+        }
+    }
+    // A view writes all its rows again.
+    if (!value.is_event() || target.is_empty()) return;
+    const std::string remedy =
+        "; run weir snapshot, and capture with format = \"exact\" to follow such changes";
+    if (!returned.empty()) {
+        target.note_problem("its older rows have values of an earlier column " + returned + remedy,
+                            record.timestamp_ms);
+    } else if (!gained.empty() && !lost.empty()) {
+        target.note_problem("if the column " + lost + " was renamed to " + gained +
+                                ", older rows lack its values" + remedy,
+                            record.timestamp_ms);
+    } else if (!gained.empty()) {
+        context.waits.host().warn("table " + target.name().text() + ": the new column " + gained +
+                                  " is null in older rows, also if it has a default in the source" +
+                                  remedy);
+    }
+}
+
+}  // namespace weir::connectors::iceberg
