@@ -105,15 +105,18 @@ std::vector<std::string_view> catalogue::types(connector_kind kind) const {
     return out;
 }
 
-// cmake/folder.cmake writes these files. An installation has every connector and none of them.
+// cmake/folder.cmake writes these files for a build, and packaging/debian/stage.cmake for a
+// package.
 std::string catalogue::how_to_build(std::string_view type) const {
     constexpr std::uintmax_t command_bytes_max = 4096;
     const bool is_built = std::ranges::count(connectors_, type, &known_connector::type) > 0;
     if (is_built || type.contains('/')) return {};
     for (const auto& directory : directories_) {
         const auto file = fs::path(directory) / fmt::format("{}.optional", type);
-        if (const auto command = base::read_bounded(file, command_bytes_max))
-            return "this optional connector is not built; in the source directory, run " + *command;
+        const auto command = base::read_bounded(file, command_bytes_max);
+        if (!command) continue;
+        if (command->starts_with("install ")) return "this connector is optional; " + *command;
+        return "this optional connector is not built; in the source directory, run " + *command;
     }
     return {};
 }

@@ -29,19 +29,26 @@ execute_process(COMMAND chmod -R u=rwX,go=rX ${root} COMMAND_ERROR_IS_FATAL ANY)
 file(CHMOD ${root}/etc/weir/environment PERMISSIONS OWNER_READ OWNER_WRITE)
 
 # Parquet's libraries are the package weir-lake, because they are twice the size of all the rest.
+# The iceberg sink needs them, so it is there too.
 set(lake ${root}-lake)
 set(libraries usr/lib/weir/connectors/lake)
-if(NOT EXISTS ${root}/${libraries}/libweir_parquet.so)
-  message(STATUS "weir-lake is not packed; run tests/setup.sh --with lake, and build again")
-  file(REMOVE_RECURSE ${root}/${libraries})
+set(iceberg usr/lib/weir/connectors/iceberg.so)
+# `weir check` prints this for the missing type.
+file(WRITE ${root}/usr/lib/weir/connectors/iceberg.optional "install the package weir-lake")
+file(CHMOD ${root}/usr/lib/weir/connectors/iceberg.optional
+     PERMISSIONS OWNER_READ OWNER_WRITE GROUP_READ WORLD_READ)
+if(NOT EXISTS ${root}/${libraries}/libweir_parquet.so OR NOT EXISTS ${root}/${iceberg})
+  message(STATUS "weir-lake is not packed; run tests/setup.sh --with all, and build again")
+  file(REMOVE_RECURSE ${root}/${libraries} ${root}/${iceberg})
   return()
 endif()
 file(REMOVE_RECURSE ${lake})
 file(MAKE_DIRECTORY ${lake}/usr/lib/weir/connectors)
 file(RENAME ${root}/${libraries} ${lake}/${libraries})
+file(RENAME ${root}/${iceberg} ${lake}/${iceberg})
 file(COPY ${root}/usr/share/doc/weir/copyright DESTINATION ${lake}/usr/share/doc/weir-lake)
 execute_process(COMMAND ${CPACK_WEIR_STRIP} ${lake}/${libraries}/libweir_parquet.so
-                COMMAND_ERROR_IS_FATAL ANY)
+                        ${lake}/${iceberg} COMMAND_ERROR_IS_FATAL ANY)
 execute_process(COMMAND dpkg --print-architecture OUTPUT_VARIABLE architecture
                 OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
 configure_file(${here}/lake-control.in ${lake}/DEBIAN/control @ONLY)

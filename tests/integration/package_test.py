@@ -35,22 +35,25 @@ def install_package(root, package):
     assert root.shell(steps("Install the package")).endswith(run(BUILD / "bin/weir", "--version"))
     assert [each for each in FILES if not root.path("usr/" + each).is_file()] == []
     assert root.run("dpkg", "--verify", "weir") == ""
-    assert root.run("weir", "plugins", "--json") == run(
-        BUILD / "bin/weir", "plugins", "--json").replace(f"{BUILD}/bin", "/usr/lib/weir")
+    assert "libroaring" not in run("dpkg-deb", "--field", package, "Depends")
     for tool in BUILD.glob("bin/kafka-*.sh"):
         assert os.readlink(root.path("usr/bin/" + tool.name)) == "/usr/bin/weir"
     root.run("connector_check", "/usr/lib/weir/connectors/generator.so", "sink", "blackhole")
     assert root.run("stat", "-c", "%U %a", "/etc/weir/environment", "/var/lib/weir") == \
         "root 600\nweir 750\n"
     root.shell(steps("File access"))
-    add_parquet(root, package.with_name(package.name.replace("weir_", "weir-lake_")))
+    add_lake(root, package.with_name(package.name.replace("weir_", "weir-lake_")))
 
 
-def add_parquet(root, package):
+def add_lake(root, package):
     shutil.copy(package, root.directory)
-    shutil.copy(SOURCE / "examples/lake/pipeline.toml", root.directory)
-    assert "install the package weir-lake" in root.shell("! weir check pipeline.toml 2>&1")
-    root.shell(steps("Add Parquet") + "\nweir check pipeline.toml\ndpkg --purge weir-lake")
+    for name in "lake", "iceberg":
+        shutil.copy(SOURCE / f"examples/{name}/pipeline.toml", root.path(f"{name}.toml"))
+        assert "install the package weir-lake" in root.shell(f"! weir check {name}.toml 2>&1")
+    root.shell(steps("Add Parquet and Iceberg") + "\nweir check lake.toml\nweir check iceberg.toml")
+    assert root.run("weir", "plugins", "--json") == run(
+        BUILD / "bin/weir", "plugins", "--json").replace(f"{BUILD}/bin", "/usr/lib/weir")
+    root.run("dpkg", "--purge", "weir-lake")
     assert root.run("id", "-Gn", "weir") == "weir adm\n"
 
 
