@@ -56,6 +56,11 @@ retry.backoff = "50ms..200ms"
 type = "postgres"
 dsn = "{dsn}"
 from = ["ticks"]
+[sink.tables]
+type = "iceberg"
+from = ["orders"]
+warehouse = "{{directory}}/tables"
+commit.every = "1s"
 [sink.nowhere]
 type = "blackhole"
 from = ["ticks"]
@@ -191,7 +196,7 @@ def check_connector_values(prometheus):
     for query in (
         'kafka_connect_connector_connector_class{connector="shop",connector_class="postgres"} == 1',
         'kafka_connect_worker_connector_running_task_count{connector="hook"} == 1',
-        "kafka_connect_coordinator_assigned_tasks == 10",
+        "kafka_connect_coordinator_assigned_tasks == 11",
         'debezium_metrics_TotalNumberOfEventsSeen{context="snapshot",plugin="postgres"} == 3',
         "count(debezium_metrics_NumberOfEventsSkipped == 0) == 2",
     ):

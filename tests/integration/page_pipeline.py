@@ -137,6 +137,20 @@ def snapshot_and_state(page, _shop):
     page.find("#backfills tr", "2 rows")
 
 
+def tables_of_a_lake(page, shop):
+    shop.rest.create("lake", {"connector.class": "iceberg", "topics": "shop.public.customers",
+                              "warehouse": shop.weir.files + "/lake", "commit.every": "100ms"})
+    try:
+        open_component(page, "lake")
+        page.find("#tables tr", "public.customers")
+        page.find("#tables tr", "streaming")
+        page.find("#tables time")
+        page.find("#commits", "Snapshots expired")
+        page.leave()
+    finally:
+        shop.rest.ok("DELETE", connector_path("lake"))
+
+
 def viewer_has_no_actions(page, shop):
     page.tolerated.append(BUSY_SOURCE)
     page.login(VIEWER)
@@ -233,7 +247,7 @@ def pipeline_from_empty_to_large(page, _shop):
         page.leave()
 
 
-SCENARIOS = [failed_sink_that_recovers, pause_and_restart, snapshot_and_state]
+SCENARIOS = [failed_sink_that_recovers, pause_and_restart, snapshot_and_state, tables_of_a_lake]
 FULL_SCENARIOS = [viewer_has_no_actions, waiting_sink_that_recovers,
                   rejected_snapshot_keeps_its_fields, actions_on_another_node,
                   running_sink_that_delivers_nothing, pipeline_from_empty_to_large]

@@ -1,4 +1,4 @@
-// A component's first tab: charts, tasks, topics, counters, and its slot or its state.
+// A component's first tab: charts, tasks, topics, counters, and its slot, state or commits.
 
 import {chart} from "./chart.js";
 import {task_restart_button} from "./component_actions.js";
@@ -109,6 +109,38 @@ function view_card({view}) {
     view.operators.length > 0 && table(OPERATOR_COLUMNS, view.operators));
 }
 
+function snapshot_table({figures}) {
+  const committed = (time_ms) =>
+    time_ms == null ? "none" :
+      h("time", {title: timestamp(time_ms)}, ago(time_ms, figures.data.now_ms));
+  return data_table({
+    noun: "table",
+    page_size: 15,
+    key: (row) => row.name,
+    text: (row) => `${row.name} ${row.state}`,
+    empty: empty("No tables yet", "A table appears here with its first record."),
+    columns: [
+      {title: "Table", value: (row) => row.name},
+      {title: "State", value: (row) => row.state},
+      {title: "Snapshot", value: (row) => row.snapshot_ms, format: committed},
+      {title: "Data files", value: (row) => row.data_files, is_number: true},
+      {title: "Delete files", value: (row) => row.delete_files, is_number: true, is_minor: true},
+      {title: "Snapshots", value: (row) => row.snapshots, is_number: true, is_minor: true},
+    ],
+  });
+}
+
+function commits_card({commits}) {
+  const actions = h("span.muted.small", "since the task started");
+  return card({title: "Commits and maintenance", id: "commits", actions}, facts([
+    ["Snapshots added", count(commits.snapshots_added)],
+    ["Conflicts", count(commits.conflicts)],
+    ["Merges", count(commits.merges)],
+    ["Snapshots expired", count(commits.snapshots_expired)],
+    ["Files deleted", count(commits.removed_files)],
+  ]));
+}
+
 function counters_card(component) {
   const actions = h("span.muted.small", "since the tasks came to their nodes");
   return card({title: "Counters", actions}, facts([
@@ -124,6 +156,7 @@ function counters_card(component) {
 
 export function activity_tab(subject) {
   const tasks = task_table(subject);
+  const tables = snapshot_table(subject);
   const topics = data_table({
     noun: "topic",
     page_size: 15,
@@ -139,11 +172,13 @@ export function activity_tab(subject) {
     warnings(component),
     charts(component),
     card({title: "Tasks", id: "tasks"}, tasks(component.tasks)),
+    component.commits && card({title: "Tables", id: "tables"}, tables(component.commits.tables)),
     h("div.columns",
       card({title: "Topics", actions: graph_link}, topics(component.edges.toSorted(by_role))),
       h("div.stack",
         component.capture && capture_card(component),
         component.view && view_card(component),
+        component.commits && commits_card(component),
         counters_card(component))),
   ];
 }

@@ -42,7 +42,43 @@ json tables_json(const component_reading& component) {
     return out;
 }
 
-// These are the same as in `weir top --json`.
+json snapshot_tables_json(const component_reading& component) {
+    auto out = json::array();
+    for (const auto& task : component.figures) {
+        for (auto items = task["details"]["snapshots"].items(); items.size() >= 6;
+             items = items.subspan(6)) {
+            const auto seconds = items[2].real().value_or(0);
+            auto row = json::object();
+            row.set("name", items[0].string());
+            row.set("state", items[1].real().value_or(0) > 0 ? "loading" : "streaming");
+            row.set("snapshot_ms", seconds > 0 ? figure_json(seconds * 1000) : json());
+            row.set("data_files", checked_figure(items[3]));
+            row.set("delete_files", checked_figure(items[4]));
+            row.set("snapshots", checked_figure(items[5]));
+            out.push_back(std::move(row));
+        }
+    }
+    return out;
+}
+
+// Null unless the component is a sink that commits snapshots of tables.
+json commits_json(const reading& metrics, const component_reading& component) {
+    auto out = json::object();
+    for (const auto* name :
+         {"snapshots_added", "conflicts", "merges", "snapshots_expired", "removed_files"}) {
+        const auto suffix = std::string("_sink_") + name + "_total";
+        std::optional<double> sum;
+        for (const auto& each : metrics.samples) {
+            if (each.name.ends_with(suffix)) sum = sum.value_or(0) + each.value;
+        }
+        if (!sum) return {};
+        out.set(name, figure_json(*sum));
+    }
+    out.set("tables", snapshot_tables_json(component));
+    return out;
+}
+
+// Except for `commits`, these are the same as in `weir top --json`.
 void add_top_figures(const component_reading& component, json& into) {
     reading samples;
     connector_figures numbers;
@@ -51,6 +87,7 @@ void add_top_figures(const component_reading& component, json& into) {
         add_task_numbers(task, numbers);
     }
     into.set("batch_ms", figure_json(numbers.batch_ms.value_or(unknown_figure)));
+    into.set("commits", commits_json(samples, component));
     const auto top = json::parse(json_of(figures_of(samples, nullptr))).value_or(json());
     for (const auto& [name, list] : {std::pair("capture", "captures"), {"view", "states"}}) {
         const auto items = top[list].items();

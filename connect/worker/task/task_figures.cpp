@@ -24,6 +24,16 @@ constexpr std::string_view capture_metrics[] = {
     "_slot_safe_wal_bytes",
     rows_estimated_suffix,
 };
+// A sink of the type TYPE that commits snapshots of tables names these metrics weir_TYPE_...
+constexpr std::string_view snapshot_totals[] = {
+    "_sink_snapshots_added_total",   "_sink_conflicts_total",     "_sink_merges_total",
+    "_sink_snapshots_expired_total", "_sink_removed_files_total",
+};
+// By table, in the order of `details.snapshots`.
+constexpr std::string_view snapshot_gauges[] = {
+    "_sink_loading",   "_sink_snapshot_timestamp_seconds", "_sink_data_files", "_sink_delete_files",
+    "_sink_snapshots",
+};
 
 // Empty if the task has no such metric.
 std::string metric_ending_in(const auto& samples, std::string_view suffix) {
@@ -127,6 +137,35 @@ json_value flow_rows(const topic_flows& flows, detail_budget& budget) {
     return out;
 }
 
+json_value snapshot_rows(const auto& samples, detail_budget& budget) {
+    auto out = json_value::array();
+    const auto first = metric_ending_in(samples, snapshot_gauges[0]);
+    if (first.empty()) return out;
+    const auto prefix = first.substr(0, first.size() - snapshot_gauges[0].size());
+    for (auto at = samples.lower_bound({first, {}});
+         at != samples.end() && at->first.first == first; ++at) {
+        const auto& labels = at->first.second;
+        if (!budget.admits(table_label(labels))) break;
+        out.push_back(table_label(labels));
+        for (const auto suffix : snapshot_gauges) {
+            const auto found = samples.find({prefix + std::string(suffix), labels});
+            out.push_back(tenths(found == samples.end() ? -1 : found->second.value));
+        }
+    }
+    return out;
+}
+
+void add_sums(json_value& into, const auto& samples, std::span<const std::string_view> suffixes) {
+    for (const auto suffix : suffixes) {
+        const auto name = metric_ending_in(samples, suffix);
+        std::optional<double> sum;
+        for (auto at = samples.lower_bound({name, {}});
+             at != samples.end() && at->first.first == name; ++at)
+            sum = sum.value_or(0) + at->second.value;
+        if (sum) add_figure(into, name.c_str(), tenths(*sum));
+    }
+}
+
 }  // namespace
 
 json_value task_metrics::details(std::size_t bytes_max) const {
@@ -159,6 +198,8 @@ json_value task_metrics::details(std::size_t bytes_max) const {
         tables.push_back(tenths(estimated));
     }
     out.set("tables", std::move(tables));
+    if (auto rows = snapshot_rows(samples_, budget); !rows.items().empty())
+        out.set("snapshots", std::move(rows));
     out.set("partial", budget.is_exceeded);
     return out;
 }
@@ -176,14 +217,8 @@ std::string task_metrics::figures(std::size_t detail_bytes_max) {
         out.set("dead_letter_rate", tenths(rate));
     out.set("in", tenths(rate_in_.measure(records_in, now_ms)));
     out.set("out", tenths(rate_out_.measure(records_out, now_ms)));
-    for (const auto suffix : capture_metrics) {
-        const auto name = metric_ending_in(samples_, suffix);
-        std::optional<double> sum;
-        for (auto at = samples_.lower_bound({name, {}});
-             at != samples_.end() && at->first.first == name; ++at)
-            sum = sum.value_or(0) + at->second.value;
-        if (sum) add_figure(samples, name.c_str(), tenths(*sum));
-    }
+    add_sums(samples, samples_, capture_metrics);
+    add_sums(samples, samples_, snapshot_totals);
     if (!samples.items().empty()) out.set("samples", std::move(samples));
     return out.dump();
 }
