@@ -91,7 +91,7 @@ std::vector<const connector_class*> connector_classes() {
     const std::span<const connector_class> file_classes = rules::file_stream_classes;
     std::vector<const connector_class*> out;
     for (const auto family :
-         {database_classes(), http_classes(), file_classes, storage_classes()}) {
+         {database_classes(), http_classes(), file_classes, storage_classes(), iceberg_classes()}) {
         for (const auto& each : family)
             out.push_back(&each);
     }

@@ -28,6 +28,7 @@ struct connector_class {
 std::span<const connector_class> database_classes();
 std::span<const connector_class> http_classes();
 std::span<const connector_class> storage_classes();
+std::span<const connector_class> iceberg_classes();
 std::vector<const connector_class*> connector_classes();
 // Weir's own class for a type of a pipeline file, such as weir.FileSink.
 std::string own_class_name(pipeline::component_kind kind, std::string_view type);

@@ -33,6 +33,8 @@ enum class value_form : std::uint8_t {
     confluent_objects,
     aiven_objects,
     name_part,  // one of those other keys
+    iceberg_table,
+    client_credential,  // "ID:SECRET"
 };
 
 struct key_rule {

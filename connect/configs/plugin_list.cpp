@@ -72,6 +72,11 @@ std::expected<plugin_info, std::string> find_plugin(std::string_view name, const
             best = &each;
     }
     if (best != nullptr) return std::move(*best);
+    for (const auto* each : connector_classes()) {
+        if (!names_class(name, each->name)) continue;
+        if (auto remedy = options.connectors.how_to_build(each->type); !remedy.empty())
+            return std::unexpected(std::move(remedy));
+    }
     // Clients look for the beginning of Connect's sentence.
     std::string text = name.empty() ? "the configuration has no connector.class"
                                     : "Failed to find any class that implements Connector and "

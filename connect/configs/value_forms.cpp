@@ -4,6 +4,7 @@
 #include "base/text/ascii.hpp"
 #include "base/text/glob.hpp"
 #include "config/units.hpp"
+#include "connect/configs/iceberg_keys.hpp"
 #include "connect/configs/object_names.hpp"
 #include "connect/pipeline/connect_keys.hpp"
 
@@ -145,6 +146,10 @@ void set_in_form(const key_rule& rule, std::string_view value, table_draft& draf
         case value_form::confluent_objects:
         case value_form::aiven_objects:
             return set_objects(rule, value, draft);
+        case value_form::iceberg_table:
+            return set_iceberg_table(rule, value, draft);
+        case value_form::client_credential:
+            return set_client_credential(rule, value, draft);
         case value_form::name_part:
             return;
     }
