@@ -54,6 +54,8 @@ sdk::outcome iceberg_sink::put(std::span<const weir_record> records,
                                std::span<weir_result> results) {
     rejections_.clear();
     for (std::size_t index = 0; index < records.size() && !failure_; ++index) {
+        // Batches may all end within a key change, when their table cannot be flushed.
+        if (auto done = index == 1 ? limit_memory() : result<>(); !done) return outcome_for(done);
         auto added = router_.add(records[index], index);
         if (added) continue;
         if (!added.error().is_bad_record)

@@ -42,6 +42,9 @@ weir_fuzz(file_sink_fuzz file_sink_fuzz.cpp
   LINK weir_base weir_connector_file weir_connector_generator)
 
 weir_fuzz(lake_fuzz lake_fuzz.cpp LINK weir_base weir_files)
+if(TARGET weir_connector_iceberg)
+  weir_fuzz(iceberg_fuzz iceberg_fuzz.cpp LINK weir_base weir_connector_iceberg)
+endif()
 weir_fuzz(http_sink_fuzz http_sink_fuzz.cpp LINK weir_base weir_connector_http)
 weir_fuzz(exposition_fuzz exposition_fuzz.cpp LINK weir_base weir_connector_prometheus)
 weir_fuzz(copy_text_fuzz copy_text_fuzz.cpp LINK weir_connector_postgres weir_base)

@@ -13,6 +13,7 @@ import iceberg_readers as readers
 import object_store
 from iceberg_catalog import catalog
 from iceberg_peers import s3_of
+from pipeline_process import weir
 from postgres_capture import component
 from sync_pair import SECONDS, Sync
 from sync_pair import main as run_scenarios
@@ -187,6 +188,12 @@ class Iceberg(Sync):
         self.may_fail = ("lake",)
         self.until(lambda: self.weir.state("lake") == "FAILED", "the sink fails", SECONDS)
         return self.weir.trace("lake")
+
+    def verb_output(self, name, code, *flags):
+        """Of `weir NAME lake`, which must exit with this status."""
+        done = weir(name, "lake", "--file", self.weir.file, *flags)
+        assert done.returncode == code, (done.returncode, done.stdout[-3000:], done.stderr)
+        return done.stdout + done.stderr
 
     def is_healthy(self):
         return json.loads(self.weir.page("/health"))["status"] == "healthy"

@@ -124,7 +124,13 @@ def columns_follow_their_table(lake):
     assert lake.columns("t")["d"] == "decimal(20, 2)"
     # Postgres rewrites no row for this, so no back-fill follows.
     lake.source("alter table t alter ts type timestamptz; insert into t values (3, 'new')")
+    lake.source("update t set ts = '2026-02-01Z' where c = 'new'; alter table t add tmp int;"
+                "update t set tmp = 1 where c = 'n1'; alter table t drop tmp")
     lake.until(lambda: len(lake.rows("t")) == 3, "the new row")
+    lake.crash_weir()
+    lake.source("alter table t add later text; insert into t values (4, 'last')")
+    lake.until(lambda: len(lake.rows("t")) == 4, "the last row")
+    assert {each["later"] for each in lake.rows("t")} == {None}
     assert bag((each["c"], each["ts"]) for each in lake.rows("t")) == bag(
         lake.source("select c, ts from t"))
     assert lake.is_healthy()
@@ -159,6 +165,20 @@ def a_rename_without_definitions_is_a_problem(lake):
     lake.weir.ask("POST", "/connectors/shop/snapshot", {"tables": ["public.items"]})
     lake.shows("items", lake.source("select id, kind, null, m from items"))
     lake.until(lambda: "was renamed" not in lake.weir.page("/health"), "the problem ends")
+
+
+@full_scenario
+def keys_from_values_and_keys_with_nulls(lake):
+    lake.source("""create table t (id int primary key, code text);
+        alter table t replica identity full; insert into t values (1, 'a'), (2, null), (3, null)""")
+    changes = ("update t set code = 'b' where id = 2", "update t set code = null where id = 1",
+               "delete from t where id = 3", "delete from t where id = 2; update t set id = 5")
+    lake.capture({"primary.key.mode": "record_value", "primary.key.fields": ["code"]},
+                 more=lake.lake({"table": "other.{table}"}, "other"),
+                 source={"message.key.columns": "public.t:code"})
+    for each in ("select", *changes):
+        lake.commit("t", each)
+        lake.shows("other.t", lake.source("select * from t"))
 
 
 @scenario

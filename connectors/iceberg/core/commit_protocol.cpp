@@ -22,6 +22,26 @@ commit_request fenced_request(table_name name, const table_metadata& table) {
     return out;
 }
 
+int highest_id(const std::vector<column>& columns) {
+    int out = 0;
+    for (const auto& each : columns)
+        out = std::max({out, each.id, highest_id(each.children)});
+    return out;
+}
+
+// Files may have a field that was added and dropped between two commits. A catalog would give its
+// ID to another column, unless some schema has had it.
+bool needs_placeholder(const table_metadata& table, const table_format& wanted) {
+    return wanted.last_column_id >
+           std::max(table.format.last_column_id, highest_id(wanted.schema.columns));
+}
+
+json add_schema(const table_schema& schema, int last_column_id) {
+    auto out = action("add-schema", "schema", schema_json(schema));
+    out.set("last-column-id", last_column_id);
+    return out;
+}
+
 void add_format(const table_metadata& table, const table_format& wanted, commit_request& into) {
     const auto& known = table.format;
     // Also without a change: a snapshot names its schema, and manifests name their spec.
@@ -30,13 +50,18 @@ void add_format(const table_metadata& table, const table_format& wanted, commit_
     if (wanted.version > known.version)
         into.updates.push_back(action("upgrade-format-version", "format-version", wanted.version));
     const bool adds_schema = wanted.schema.id > table.last_schema_id;
-    if (adds_schema) {
+    if (adds_schema || needs_placeholder(table, wanted))
         into.requirements.push_back(requirement("assert-last-assigned-field-id",
                                                 "last-assigned-field-id", known.last_column_id));
-        auto added = action("add-schema", "schema", schema_json(wanted.schema));
-        added.set("last-column-id", wanted.last_column_id);
-        into.updates.push_back(std::move(added));
+    if (needs_placeholder(table, wanted)) {
+        auto placeholder = wanted.schema;
+        placeholder.id = table.last_schema_id + 1;
+        placeholder.columns.push_back(
+            {.name = "weir_dropped_" + std::to_string(wanted.last_column_id),
+             .id = wanted.last_column_id});
+        into.updates.push_back(add_schema(placeholder, wanted.last_column_id));
     }
+    if (adds_schema) into.updates.push_back(add_schema(wanted.schema, wanted.last_column_id));
     if (wanted.schema.id != known.schema.id)
         into.updates.push_back(
             action("set-current-schema", "schema-id", adds_schema ? -1 : wanted.schema.id));
@@ -68,11 +93,13 @@ bool has_format(const table_metadata& table, const table_format& format) {
 
 }  // namespace
 
-int schema_id_in(const table_metadata& table, const table_schema& schema) {
+int schema_id_in(const table_metadata& table, const table_format& format) {
+    const auto& schema = format.schema;
     if (schema.is_same(table.format.schema)) return table.format.schema.id;
     const auto same =
         std::ranges::find_if(table.schemas, [&](const auto& each) { return each.is_same(schema); });
-    return same != table.schemas.end() ? same->id : table.last_schema_id + 1;
+    if (same != table.schemas.end()) return same->id;
+    return table.last_schema_id + (needs_placeholder(table, format) ? 2 : 1);
 }
 
 commit_request plan_commit(table_name name, const table_metadata& table,

@@ -16,8 +16,8 @@ struct commit_request {
     json updates = json::array();
 };
 
-// The ID that the catalog gives the schema.
-int schema_id_in(const table_metadata& table, const table_schema& schema);
+// The ID that the catalog gives the format's schema.
+int schema_id_in(const table_metadata& table, const table_format& format);
 
 struct table_update {
     const table_format& format;

@@ -86,8 +86,9 @@ class schema_evolver {
     // The field ID for each wanted column, or 0.
     std::vector<int> match() const {
         std::map<std::string, int> by_origin;
+        // A field precedes the former one that it has replaced.
         for (const auto& each : columns_)
-            by_origin[origin_of(each.id)] = each.id;
+            by_origin.try_emplace(origin_of(each.id), each.id);
         by_origin.erase("");
         std::vector<int> out;
         out.reserve(wanted_.columns.size());

@@ -172,8 +172,13 @@ scalar partition_value(const partition_field& field, const column& source, std::
         return __int128{(murmur3(bytes) & INT32_MAX) % width};
     }
     const auto number = std::get<__int128>(value);
-    if (field.applies == transform::truncate)
-        return number - (number % field.width + field.width) % field.width;
+    if (field.applies == transform::truncate) {
+        const auto rounded = number - (number % field.width + field.width) % field.width;
+        if (source.kind == kind::decimal) return rounded;
+        // Near its minimum, an integer wraps around, as in Java.
+        return __int128{source.kind == kind::int32 ? static_cast<std::int32_t>(rounded)
+                                                   : static_cast<std::int64_t>(rounded)};
+    }
     const auto count = static_cast<std::int64_t>(number);
     if (field.applies == transform::hour)
         return __int128{static_cast<std::int32_t>(base::floor_divide(count, hour_us))};

@@ -122,6 +122,9 @@ routed<> record_router::add_tombstone(const weir_record& record, std::size_t ind
     }
     const input in{record, index, *to};
     if (to->target == nullptr || is_applied(in) || to->target->writes().awaits_create) return {};
+    // The key of an event's tombstone is not that of the table.
+    const bool is_of_event = to->target->ledger.is_copy && !row_form(record.value).is_of_view();
+    if (is_of_event && options_.keys == key_mode::record_value) return {};
     auto done = add_delete(in);
     if (!done && !done.error().is_bad_record) return failure_of(to->name, done.error());
     return done;

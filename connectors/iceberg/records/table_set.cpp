@@ -95,7 +95,8 @@ result<> table_set::discover(const std::string& topic) {
             // A sibling that is gone, or has no offsets at all, needs the topic from its beginning.
             const auto sibling = open(each, nullptr);
             if (!sibling) return std::unexpected(sibling.error());
-            state.has_lost_table |= *sibling == nullptr || (*sibling)->ledger.offsets.empty();
+            if (*sibling == nullptr || (*sibling)->ledger.offsets.empty())
+                state.lost_tables.insert(each);
         }
     }
     return {};
@@ -128,7 +129,11 @@ result<> table_set::resume(std::span<weir_partition> partitions) {
     std::set<std::string> topics;
     for (const auto& each : partitions) {
         const auto& topic = *topics.emplace(sdk::view(each.topic)).first;
-        topics_[topic].partitions[each.partition] = {each.topic_id, each.offset};
+        // The host asks again after it has moved the offsets in the tables.
+        if (!topics_[topic]
+                 .partitions.try_emplace(each.partition, each.topic_id, each.offset)
+                 .second)
+            return restart_for("the sink continues at its new offsets");
     }
     for (const auto& topic : topics) {
         if (auto done = topics_[topic].tables.empty() ? discover(topic) : result<>(); !done)
@@ -140,7 +145,7 @@ result<> table_set::resume(std::span<weir_partition> partitions) {
     for (auto& each : partitions) {
         const std::string topic(sdk::view(each.topic));
         auto& state = topics_[topic];
-        auto next = state.tables.empty() || state.has_lost_table ? -1 : INT64_MAX;
+        auto next = state.tables.empty() || !state.lost_tables.empty() ? -1 : INT64_MAX;
         for (const auto* fed : state.tables) {
             const auto stored = fed->ledger.offsets.find({topic, each.partition});
             next = std::min(
@@ -202,6 +207,7 @@ std::pair<std::int64_t, bool> table_set::beginning_of(const std::string& topic) 
 }
 
 void table_set::advance(const weir_cut& cut) {
+    std::set<std::string> replayed;
     for (const auto& each : std::span(cut.partitions, cut.partition_count)) {
         const std::string topic(sdk::view(each.topic));
         for (auto* fed : topics_[topic].tables) {
@@ -209,6 +215,7 @@ void table_set::advance(const weir_cut& cut) {
             const auto stored = offsets.find({topic, each.partition});
             const auto next =
                 std::max(each.offset, stored == offsets.end() ? -1 : stored->second.next);
+            if (next > each.offset) replayed.insert(topic);
             if (next >= 0) offsets[{topic, each.partition}] = {each.topic_id, next};
         }
     }
@@ -217,6 +224,10 @@ void table_set::advance(const weir_cut& cut) {
         for (auto* fed : state.tables) {
             auto& [loads, siblings] = states[fed];
             loads |= is_loading(cut, topic);
+            // A restart must not forget a lost table before the replay has reached its records.
+            if (replayed.contains(topic))
+                siblings.insert(state.lost_tables.begin(), state.lost_tables.end());
+            siblings.erase(fed->name());
             for (const auto* other : state.tables) {
                 if (other != fed) siblings.insert(other->name());
             }

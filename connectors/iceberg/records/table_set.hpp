@@ -38,7 +38,7 @@ class table_set {
     struct topic_state {
         std::map<std::int32_t, partition_state> partitions;
         std::vector<table*> tables;
-        bool has_lost_table = false;  // a table that it has fed was dropped
+        std::set<table_name> lost_tables;  // that it has fed, but that have no offsets now
     };
 
     result<table*> open(const table_name& name, const std::string* only_with_topic);

@@ -80,9 +80,8 @@ result<std::shared_ptr<const table_metadata>> reload(run_context& context, const
 }
 
 result<> commit_tables(run_context& context, std::vector<table*> tables) {
-    // A table without offsets comes first, because a sibling's offsets may be past its records.
-    std::ranges::partition(
-        tables, [](const table* each) { return each->metadata()->current == no_snapshot; });
+    // Until a table has offsets of a topic, those of its siblings must not pass its records.
+    std::ranges::partition(tables, &table::has_first_offsets);
     auto timestamp_ms = context.around.wall_ms();
     std::vector<open_commit> open;
     for (auto* each : tables) {

@@ -13,8 +13,9 @@ namespace weir::connectors::iceberg {
 
 class job_queue {
   public:
-    // Without a thread, add() runs the job.
-    explicit job_queue(bool has_thread) : has_thread_(has_thread) {}
+    using runner = std::function<void(std::function<void()>)>;
+    // `instead`, if given, takes the jobs in place of the thread.
+    explicit job_queue(runner instead) : instead_(std::move(instead)) {}
     ~job_queue() {
         const std::scoped_lock lock(mutex_);
         is_cancelled_ = true;
@@ -24,7 +25,7 @@ class job_queue {
     const std::atomic<bool>& is_cancelled() const { return is_cancelled_; }
     // The job must not throw.
     void add(std::function<void()> job) {
-        if (!has_thread_) return job();
+        if (instead_) return instead_(std::move(job));
         if (!thread_.joinable()) thread_ = connect::limits::start_thread([this] { serve(); });
         const std::scoped_lock lock(mutex_);
         jobs_.push_back(std::move(job));
@@ -44,7 +45,7 @@ class job_queue {
         }
     }
 
-    bool has_thread_;
+    runner instead_;
     std::atomic<bool> is_cancelled_ = false;
     std::mutex mutex_;
     std::condition_variable changed_;

@@ -26,11 +26,8 @@ std::int64_t changed_at_ms(const table_metadata& table) {
 
 }  // namespace
 
-// With `rewrite`, nearly every commit would replace the files that a merge is reading.
 maintenance::maintenance(run_context& context)
-    : context_(context),
-      merger_(context.around.has_threads && context.options.deletes != delete_mode::rewrite),
-      cleaner_(context.around.has_threads) {}
+    : context_(context), merger_(context.around.defer), cleaner_(context.around.defer) {}
 
 result<> maintenance::advance(const std::vector<table*>& tables) {
     now_ms_ = context_.around.wall_ms();
@@ -84,7 +81,11 @@ result<> maintenance::start_merges(table& of, table_state& state) {
         }
         const auto merge =
             state.merges.emplace_back(std::make_shared<file_merge>(sources, of.columns()));
-        merger_.add([merge, io] { merge->run(io); });
+        // With `rewrite`, nearly every commit would replace the files that a merge is reading.
+        if (context_.options.deletes == delete_mode::rewrite)
+            merge->run(io);
+        else
+            merger_.add([merge, io] { merge->run(io); });
         if (state.merges.size() == merges_max) break;
     }
     return {};

@@ -18,7 +18,8 @@ run_context::run_context(sink_options given, const sdk::host& host, surroundings
     around.tables = options.catalog
                         ? make_rest_catalog(*options.catalog, storages, waits)
                         : make_path_catalog(options.warehouse,
-                                            storages.storage_for(options.warehouse + '/').value());
+                                            storages.storage_for(options.warehouse + '/').value(),
+                                            !around.is_read_only);
 }
 
 void run_context::warn_once(const std::string& subject, const std::string& text) {

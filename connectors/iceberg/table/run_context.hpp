@@ -15,7 +15,9 @@ struct surroundings {
     std::shared_ptr<catalog> tables = nullptr;
     std::int64_t (*wall_ms)() = base::wall_ms;
     std::int64_t wait_ms_max = 20'000;  // after temporary errors
-    bool has_threads = true;
+    // Takes the jobs of the maintenance threads, which must run in order.
+    std::function<void(std::function<void()>)> defer = {};
+    bool is_read_only = false;  // loading a table repairs nothing
 };
 
 struct run_counts {

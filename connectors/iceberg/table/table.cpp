@@ -70,6 +70,7 @@ result<> table::load() {
             "; choose another table, or if this is that sink under a new name, set was = \"" +
             ledger.sink + "\"");
     committed_ledger_ = ledger_properties(ledger, {}, no_snapshot);
+    committed_partitions_ = ledger.offsets.size();
     was_loading_ = ledger.is_loading;
     auto manifests = rows_.io().read_manifests(metadata_->find(head_), format_, {});
     if (!manifests) return std::unexpected(manifests.error());

@@ -48,6 +48,7 @@ class table {
 
     // Whether columns or rows differ from the last commit.
     bool has_changes() const;
+    bool has_first_offsets() const { return ledger.offsets.size() > committed_partitions_; }
     // Nothing if there is nothing to commit. With `merges`, the table has no changes.
     result<std::optional<prepared_commit>> prepare(std::int64_t timestamp_ms);
     // Takes the metadata after an attempt.
@@ -78,6 +79,7 @@ class table {
     table_format format_;
     table_format committed_format_;
     property_map committed_ledger_;
+    std::size_t committed_partitions_ = 0;
     bool was_loading_ = false;
     std::uint64_t version_ = 0;
     row_store rows_;

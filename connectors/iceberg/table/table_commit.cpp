@@ -11,7 +11,8 @@ bool table::has_changes() const {
            !format_.schema.is_same(committed_format_.schema) ||
            format_.spec_id != committed_format_.spec_id ||
            format_.specs.size() != committed_format_.specs.size() ||
-           format_.version != committed_format_.version;
+           format_.version != committed_format_.version ||
+           format_.last_column_id != committed_format_.last_column_id;
 }
 
 result<file_changes> table::collect_changes() {
@@ -37,7 +38,7 @@ result<std::optional<prepared_commit>> table::prepare(std::int64_t timestamp_ms)
     if (!needs_snapshot && ledger_properties(ledger, {}, no_snapshot) == committed_ledger_)
         return std::nullopt;
     prepared_commit out{.token = random_token()};
-    format_.schema.id = schema_id_in(*metadata_, format_.schema);
+    format_.schema.id = schema_id_in(*metadata_, format_);
     if (needs_snapshot) {
         auto changes = collect_changes();
         if (!changes) return std::unexpected(changes.error());
@@ -79,6 +80,7 @@ result<> table::write_snapshot(const file_changes& changes, prepared_commit& int
 
 result<> table::accept(const prepared_commit& attempt) {
     committed_ledger_ = ledger_properties(ledger, {}, no_snapshot);
+    committed_partitions_ = ledger.offsets.size();
     if (!attempt.added) return {};
     head_ = attempt.added->id;
     committed_format_ = format_;

@@ -1,0 +1,6 @@
+if(NOT TARGET weir_connector_iceberg OR NOT EXISTS ${WEIR_ARROW_DIR}/ready)
+  return()
+endif()
+weir_test(iceberg_test core_test.cpp simulation_test.cpp LINK weir_connector_iceberg weir_base)
+target_compile_definitions(iceberg_test PRIVATE WEIR_PARQUET="$<TARGET_FILE:weir_plugin_lake>")
+add_dependencies(iceberg_test weir_plugin_lake)
