@@ -402,6 +402,31 @@ typedef struct weir_offsets_request {
     void (*put)(void* context, const weir_position* position);
 } weir_offsets_request;
 
+typedef struct weir_verifier weir_verifier;
+
+/* Receives one row. A cell is Postgres's text of the value; its data is null for a null. `version`
+ * changes with every write of the row, or is always 0. */
+typedef void (*weir_row_function)(void* context, const weir_text* cells, uint64_t count,
+                                  uint64_t version);
+
+/* The tables of one source that a sink reads, for the sink's verify(). */
+typedef struct weir_table_reader {
+    uint32_t size;
+    uint32_t reserved;
+    void* context;
+    /* A JSON object that lists the tables and their columns; see connect/sdk/table_reader.hpp. */
+    weir_text description;
+    /* Passes the rows that the table at this index has now, in any order. */
+    weir_status (*scan)(void* context, uint64_t table, weir_row_function visit, void* visit_context,
+                        weir_error* error);
+    /* Remembers what the database has committed now. */
+    weir_status (*mark)(void* context, weir_error* error);
+    /* WEIR_OK if all changes before the mark are in their topics. Otherwise WEIR_RETRY, and
+     * `is_running` says whether a task of the source is connected. */
+    weir_status (*reached_mark)(void* context, uint8_t* is_running, weir_error* error);
+    void (*destroy)(void* context); /* only the host calls it */
+} weir_table_reader;
+
 typedef struct weir_source {
     uint32_t size;
     uint32_t reserved;
@@ -440,6 +465,11 @@ typedef struct weir_source {
                            const weir_offsets_request* request, weir_error* error);
     weir_plan_function plan;   /* optional */
     weir_reset_function reset; /* optional */
+    /* Opens the tables and views that the sink with the settings `sink` reads from this source,
+     * without a task. The caller owns `reader` and sets its `size`. Optional. */
+    weir_status (*open_tables)(const weir_settings* settings, const weir_settings* sink,
+                               const weir_verifier* verifier, weir_table_reader* reader,
+                               weir_error* error);
 } weir_source;
 
 /* ---- sinks ----------------------------------------------------------------------------------- */
@@ -512,7 +542,7 @@ typedef struct weir_cut {
 } weir_cut;
 
 /* The limits of a sink's verify(), and the host's services for it. */
-typedef struct weir_verifier {
+struct weir_verifier {
     uint32_t size;
     uint32_t wait_ms;  /* the longest wait for the sink to catch up */
     uint64_t rows_max; /* a table's comparison ends after this many differences; 0: no limit */
@@ -528,7 +558,11 @@ typedef struct weir_verifier {
     /* Returns the number of committed positions of the named source, or 0 if they cannot be read.
      * They are valid until the next call. */
     uint64_t (*read_positions)(void* context, weir_text source, const weir_position** positions);
-} weir_verifier;
+    /* Calls open_tables() of the pipeline's sources. The readers are valid until verify() returns.
+     * May be beyond `size`. */
+    weir_status (*open_tables)(void* context, const weir_table_reader* const** readers,
+                               uint64_t* count, weir_error* error);
+};
 
 typedef struct weir_sink {
     uint32_t size;

@@ -1,1 +1,2 @@
-weir_plugin_library(weir_cdc event_parts.cpp field_list.cpp reduction.cpp LINK weir_data)
+weir_plugin_library(weir_cdc event_parts.cpp field_list.cpp reduction.cpp suspect.cpp
+  LINK weir_data)

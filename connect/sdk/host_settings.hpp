@@ -13,7 +13,7 @@ inline constexpr const char* positions_setting = "weir.positions";
 inline constexpr const char* starts_at_end_setting = "weir.starts_at_end";
 // In verify() of a sink: present for `weir cutover`.
 inline constexpr const char* cutover_setting = "weir.cutover";
-// In verify() of the Postgres sink: a JSON object for each step of `smt`, with its `source` (empty
+// In verify() of a sink: a JSON object for each step of `smt`, with its `source` (empty
 // for the sink), `type`, `options`, `predicate`, `predicate_options` and `negate`.
 inline constexpr const char* steps_setting = "weir.steps";
 // Likewise for each view that the sink reads, also through another: `topic`, `sql` and `from`.

@@ -12,6 +12,7 @@
 #include "connect/sdk/change.hpp"
 #include "connect/sdk/host.hpp"
 #include "connect/sdk/settings.hpp"
+#include "connect/sdk/verifier.hpp"
 
 namespace weir::sdk {
 
@@ -108,6 +109,8 @@ namespace detail {
 //   outcome create(host, settings, std::span<const weir_position>, std::unique_ptr<source>& task)
 //   void check(settings, bool reach, problems&)                                     optional
 //   outcome serve_offsets(host, settings, offsets_request)                          optional
+//   outcome open_tables(settings, settings of the sink, verifier,
+//                       std::unique_ptr<table_provider>&)                           optional
 // Its task may have this member; see weir_source.snapshot:
 //   outcome serve_snapshot(std::string_view request, std::string_view& progress)
 template <class Source>
@@ -211,6 +214,21 @@ struct source_functions {
         }
         return nullptr;
     }
+    static constexpr decltype(weir_source::open_tables) open_tables() {
+        if constexpr (requires { &Source::open_tables; }) {
+            return [](const weir_settings* given, const weir_settings* sink,
+                      const weir_verifier* with, weir_table_reader* reader, weir_error* error) {
+                return guarded(error, [&] {
+                    std::unique_ptr<table_provider> made;
+                    auto ended = Source::open_tables(settings(*given), settings(*sink),
+                                                     verifier(*with), made);
+                    if (ended.is_ok()) give_tables(std::move(made), *reader);
+                    return ended;
+                });
+            };
+        }
+        return nullptr;
+    }
 
     static constexpr weir_source table = {sizeof(weir_source),
                                           0,
@@ -226,7 +244,8 @@ struct source_functions {
                                           snapshot(),
                                           offsets(),
                                           plan_function<Source>(),
-                                          reset_function<Source>()};
+                                          reset_function<Source>(),
+                                          open_tables()};
 };
 
 }  // namespace detail

@@ -2,9 +2,11 @@
 #pragma once
 
 #include <chrono>
+#include <cstddef>
 #include <span>
+#include <vector>
 
-#include "connect/sdk/outcome.hpp"
+#include "connect/sdk/table_reader.hpp"
 
 namespace weir::sdk {
 
@@ -30,6 +32,17 @@ class verifier {
         const weir_position* first = nullptr;
         const auto count = from_->read_positions(from_->context, text(source), &first);
         return {first, static_cast<std::size_t>(count)};
+    }
+    outcome open_tables(std::vector<table_reader>& into) const {
+        if (from_->size <= offsetof(weir_verifier, open_tables))
+            return fatal("this release of Weir cannot read the tables of a source");
+        weir_error error = {sizeof(weir_error), 0, {}};
+        const weir_table_reader* const* readers = nullptr;
+        std::uint64_t count = 0;
+        const auto status = from_->open_tables(from_->context, &readers, &count, &error);
+        for (std::uint64_t index = 0; index < count; ++index)
+            into.emplace_back(*readers[index]);
+        return {status, std::string(error.text, error.text_size)};
     }
 
   private:

@@ -13,5 +13,6 @@ weir_connector(iceberg OPTIONAL
   sink.cpp sink_setup.cpp storage/bucket_storage.cpp storage/directory_storage.cpp
   storage/storage_pool.cpp table/committer.cpp table/maintenance.cpp table/run_context.cpp
   table/table.cpp table/table_commit.cpp table/unused_files.cpp
+  verify/catch_up.cpp verify/row_comparison.cpp verify/table_pair.cpp verify/verify.cpp
   LINK weir_avro_codec weir_cdc weir_compress weir_files roaring MODULES libxxhash)
 add_dependencies(weir_plugin_iceberg weir_plugin_lake)

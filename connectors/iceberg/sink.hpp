@@ -16,6 +16,7 @@ class iceberg_sink final : public sdk::sink {
     static void check(const sdk::settings& given, bool reach, sdk::problems& into);
     static sdk::outcome set_offsets(const sdk::host& host, const sdk::settings& given,
                                     std::span<const weir_partition> partitions);
+    static sdk::outcome verify(const sdk::settings& given, const sdk::verifier& host);
     static sdk::outcome plan(const sdk::host& host, const sdk::change& change);
     static sdk::outcome reset(const sdk::host& host, const sdk::change& change);
 

@@ -60,9 +60,10 @@ weir_connector(postgres
   source/rewrite_probe.cpp verify/cutover.cpp verify/record_steps.cpp
   verify/schema_comparison.cpp sink/hidden_columns.cpp sink/parent_parts.cpp sink/part_sql.cpp
   source/exact/partition_family.cpp sink/part_builder.cpp source/commit_wait.cpp
-  verify/target_survey.cpp verify/view_query.cpp
+  verify/target_survey.cpp verify/view_query.cpp verify/compared_tables.cpp
+  verify/provided_tables.cpp
   verify/catch_up.cpp verify/common_form.cpp verify/side_queries.cpp verify/source_tables.cpp
-  verify/suspect.cpp verify/table_comparison.cpp verify/table_plan.cpp verify/verify.cpp
+  verify/table_comparison.cpp verify/table_plan.cpp verify/verify.cpp
   LINK weir_cdc weir_regex OpenSSL::Crypto PkgConfig::libpqxx PkgConfig::libpq Threads::Threads)
 # Names of theirs are other things in headers that they do not know (cmake/unity.cmake).
 set_source_files_properties(source/option_table.cpp source/slot/statements.cpp

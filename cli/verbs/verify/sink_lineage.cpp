@@ -58,15 +58,17 @@ void add_steps(const component& owner, std::string_view source, std::vector<std:
 sink_lineage lineage_of(const component& sink, const connect::pipeline::pipeline& in) {
     sink_lineage out = {
         .around = surroundings_of(sink, in), .views = {}, .settings = sink.settings};
-    // The verify() of another plugin would ignore the two settings.
-    if (!sink.traits.keeps_tables) return out;
     std::vector<const component*> visited;
     add_views(sink, in, visited, out.views);
     std::vector<std::string> steps;
     add_steps(sink, "", steps);
     for (const auto& each : in.components) {
-        if (each.kind != component_kind::source || each.type != sink.type) continue;
+        if (each.kind != component_kind::source) continue;
         add_steps(each, connect::plugin::plain_name(each.state_name()), steps);
+        // The verify() of another plugin would ignore the two settings, but its readers do not.
+        if (!sink.traits.keeps_tables && each.traits.captures_database)
+            out.captures.push_back(&each);
+        if (!sink.traits.keeps_tables || each.type != sink.type) continue;
         const bool is_indirect = !each.smt.empty() || !sink.smt.empty() || !out.views.empty();
         if (is_indirect && std::ranges::count(out.around.sources, &each.settings) == 0)
             out.around.sources.push_back(&each.settings);

@@ -8,6 +8,8 @@ namespace weir::cli::verbs {
 struct sink_lineage {
     // With the sources whose records reach the sink only through smt or views.
     connect::plugin::surroundings around;
+    // For a sink that is not paired with its sources: all sources that capture a database.
+    std::vector<const connect::pipeline::component*> captures = {};
     // The transforms that keep a table, each after those that it reads.
     std::vector<const connect::pipeline::component*> views;
     connect::plugin::component_settings settings;  // the sink's, with those of the steps and views

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <deque>
 #include <filesystem>
 #include <thread>
 
@@ -55,7 +56,7 @@ std::optional<int> parse_verify(const arguments& given, verify_options& into) {
         "Compares the tables that a sink writes with those of its source, and lists the rows that "
         "differ. Exits with 1 if there are any, and with 2 if the comparison is incomplete."};
     const std::initializer_list<verb_option> table = {
-        {"sink", &into.sink, "The name of a sink of type postgres", "SINK"},
+        {"sink", &into.sink, "The name of a sink of type postgres or iceberg", "SINK"},
         {"pipeline", &into.file, "The pipeline's file or directory", "FILE|DIR", "weir.toml"},
         {"--file", &into.file, "The same as the argument FILE", "FILE", "weir.toml", {"pipeline"}},
         {"--bootstrap,--bootstrap-server", &into.bootstrap, "HOST:PORT of a broker", "ADDRESS",
@@ -128,16 +129,19 @@ const connect::pipeline::component* find_sink(const std::string& name,
 bool needs_stored_connectors(const std::string& name, const connect::pipeline::pipeline& file) {
     const auto* sink = find_sink(name, file);
     if (sink == nullptr || has_config_topic(file)) return true;
-    return sink->traits.keeps_tables && lineage_of(*sink, file).around.sources.empty();
+    const auto lineage = lineage_of(*sink, file);
+    return lineage.around.sources.empty() && lineage.captures.empty();
 }
 
 // The host's side of weir_verifier.
 class verify_host {
   public:
     verify_host(const verify_options& options, const connect::pipeline::reading& read,
-                const connect::pipeline::component& sink, const sink_lineage& lineage)
+                const connect::pipeline::component& sink, const sink_lineage& lineage,
+                const pipeline_loader& loader)
         : options_(options),
           lineage_(lineage),
+          loader_(loader),
           secrets_(read.secrets),
           components_(read.result.components),
           cluster_(access_of(options, read.result)),
@@ -151,13 +155,18 @@ class verify_host {
                                         .report = report,
                                         .mark_input = mark_input,
                                         .reached_mark = reached_mark,
-                                        .read_positions = read_positions};
+                                        .read_positions = read_positions,
+                                        .open_tables = open_tables};
+        settings_ = &settings;
+        services_ = &services;
         weir_error error = {.size = sizeof(weir_error)};
         if (connector.verify(&settings, &services, &error) != WEIR_OK) {
             const auto size = std::min<std::size_t>(error.text_size, sizeof(error.text));
             fail(options_.verb(), config::without_secrets({error.text, size}, secrets_));
             is_incomplete_ = true;
         }
+        for (const auto& each : readers_)
+            each.destroy(each.context);
         if (has_differences_) return exit_failed;
         return is_incomplete_ ? exit_usage : exit_ok;
     }
@@ -229,8 +238,37 @@ class verify_host {
         return self.position_views_.size();
     }
 
+    static weir_status open_tables(void* context, const weir_table_reader* const** readers,
+                                   std::uint64_t* count, weir_error* error) {
+        auto& self = *static_cast<verify_host*>(context);
+        self.reader_views_.clear();
+        for (const auto* each : self.lineage_.captures) {
+            const auto* found =
+                self.loader_.connectors().find(connect::plugin::connector_kind::source, each->type);
+            const auto open = found == nullptr
+                                  ? nullptr
+                                  : connect::worker::source_table(*found->table).open_tables;
+            if (open == nullptr) continue;
+            weir_table_reader reader = {.size = sizeof(weir_table_reader)};
+            auto status = WEIR_OK;
+            each->settings.with_abi({}, [&](const weir_settings& source) {
+                status = open(&source, self.settings_, self.services_, &reader, error);
+            });
+            if (status != WEIR_OK) return status;
+            self.reader_views_.push_back(&self.readers_.emplace_back(reader));
+        }
+        *readers = self.reader_views_.data();
+        *count = self.reader_views_.size();
+        return WEIR_OK;
+    }
+
     const verify_options& options_;
     const sink_lineage& lineage_;
+    const pipeline_loader& loader_;
+    const weir_settings* settings_ = nullptr;  // of the sink, during run()
+    const weir_verifier* services_ = nullptr;  // during run()
+    std::deque<weir_table_reader> readers_;
+    std::vector<const weir_table_reader*> reader_views_;
     const std::vector<std::string>& secrets_;
     const std::vector<connect::pipeline::component>& components_;
     cluster_access cluster_;
@@ -291,7 +329,9 @@ int compare(const arguments& given, verify_options options) {
     std::vector<std::string> keys = {"sink." + sink->name + "."};
     std::vector<std::string> components = {sink->name};
     for (const auto& each : all) {
-        if (std::ranges::count(lineage.around.sources, &each.settings) == 0) continue;
+        if (std::ranges::count(lineage.around.sources, &each.settings) == 0 &&
+            std::ranges::count(lineage.captures, &each) == 0)
+            continue;
         keys.push_back("source." + each.name + ".");
         components.push_back(each.name);
     }
@@ -305,7 +345,7 @@ int compare(const arguments& given, verify_options options) {
     int code = exit_ok;
     if (options.is_cutover) lineage.settings.set_list(sdk::cutover_setting, {});
     lineage.settings.with_abi(lineage.around, [&](const weir_settings& settings) {
-        code = verify_host(options, read, *sink, lineage).run(connector, settings);
+        code = verify_host(options, read, *sink, lineage, loader).run(connector, settings);
     });
     if (code != exit_ok) print_problems(options, read, components);
     if (options.is_cutover) print_verdict(options, code == exit_ok);

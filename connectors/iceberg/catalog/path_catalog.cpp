@@ -42,8 +42,10 @@ std::string random_uuid() {
 
 class path_catalog final : public catalog {
   public:
-    path_catalog(std::string warehouse, std::shared_ptr<storage> files)
-        : warehouse_(std::move(warehouse)), files_(std::move(files)) {}
+    path_catalog(std::string warehouse, std::shared_ptr<storage> files, bool repairs_hints)
+        : warehouse_(std::move(warehouse)),
+          files_(std::move(files)),
+          repairs_hints_(repairs_hints) {}
 
     result<std::optional<loaded_table>> load(const table_name& name) override {
         const auto found = read_latest(name);
@@ -59,7 +61,8 @@ class path_catalog final : public catalog {
         const auto hint = files_->find(hint_of(name));
         if (!hint) return std::unexpected(hint.error());
         const auto latest = found->versions.rbegin()->first;
-        if (base::parse_number<std::int64_t>(hint->value_or("")).value_or(0) < latest)
+        if (repairs_hints_ &&
+            base::parse_number<std::int64_t>(hint->value_or("")).value_or(0) < latest)
             (void)files_->replace(hint_of(name), std::to_string(latest));
         return loaded_table{std::make_shared<table_metadata>(std::move(*metadata)), files_};
     }
@@ -203,12 +206,14 @@ class path_catalog final : public catalog {
 
     std::string warehouse_;
     std::shared_ptr<storage> files_;
+    bool repairs_hints_;
 };
 
 }  // namespace
 
-std::unique_ptr<catalog> make_path_catalog(std::string warehouse, std::shared_ptr<storage> files) {
-    return std::make_unique<path_catalog>(std::move(warehouse), std::move(files));
+std::unique_ptr<catalog> make_path_catalog(std::string warehouse, std::shared_ptr<storage> files,
+                                           bool repairs_hints) {
+    return std::make_unique<path_catalog>(std::move(warehouse), std::move(files), repairs_hints);
 }
 
 }  // namespace weir::connectors::iceberg

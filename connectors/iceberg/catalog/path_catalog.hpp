@@ -6,6 +6,7 @@
 namespace weir::connectors::iceberg {
 
 // `warehouse` is a location without a final slash.
-std::unique_ptr<catalog> make_path_catalog(std::string warehouse, std::shared_ptr<storage> files);
+std::unique_ptr<catalog> make_path_catalog(std::string warehouse, std::shared_ptr<storage> files,
+                                           bool repairs_hints = true);
 
 }  // namespace weir::connectors::iceberg

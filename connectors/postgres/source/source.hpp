@@ -36,6 +36,9 @@ class postgres_source : public sdk::source {
     static sdk::outcome reset(const sdk::host& host, const sdk::change& change);
     static sdk::outcome serve_offsets(const sdk::host& host, const sdk::settings& given,
                                       const sdk::offsets_request& request);
+    static sdk::outcome open_tables(const sdk::settings& given, const sdk::settings& sink,
+                                    const sdk::verifier& host,
+                                    std::unique_ptr<sdk::table_provider>& into);
 
     postgres_source(const sdk::host& host, source_settings settings, stored_position stored);
     ~postgres_source() override;

@@ -27,6 +27,28 @@ std::vector<weir_partition> partitions_in(const std::vector<named_row>& offsets)
 
 }  // namespace
 
+// A message makes the source commit its position at once. Without one, as on a standby, an idle
+// source takes a few seconds.
+database_result<lsn> mark_source(sql_session& source, const source_settings& options) {
+    const auto mark = write_watermark(source, {.content = "verify", .slot = options.slot.name});
+    if (mark) return mark->at;
+    const auto server = read_server_facts(source);
+    if (!server) return std::unexpected(server.error());
+    return server->now;
+}
+
+database_result<source_progress> read_progress(sql_session& source,
+                                               const source_settings& options) {
+    // During a snapshot, the slot is inactive or does not exist yet.
+    const auto now = source.query_row(
+        "SELECT max(confirmed_flush_lsn) AS at, bool_or(active) OR EXISTS (SELECT FROM "
+        "pg_stat_activity WHERE application_name = $2::name AND datname = current_database()) "
+        "AS runs FROM pg_replication_slots WHERE slot_name = $1",
+        {options.slot.name, "weir " + options.component});
+    if (!now) return std::unexpected(now.error());
+    return source_progress{now->log_position("at"), now->is_true("runs")};
+}
+
 void compared_servers::report(const std::string& finding) const {
     host.report(finding);
     if (rows_may_differ) return;
@@ -66,7 +88,7 @@ database_result<void> catch_up::wait(const std::string& topic) {
 }
 
 database_result<void> catch_up::pass_mark() {
-    const auto mark = mark_source();
+    const auto mark = mark_source(servers_.source, servers_.source_options);
     if (!mark) return std::unexpected(mark.error());
     return wait_for_source(*mark);
 }
@@ -98,34 +120,17 @@ database_result<void> catch_up::pause(const std::string& reason) {
     return {};
 }
 
-// A message makes the source commit its position at once. Without one, as on a standby, an idle
-// source takes a few seconds.
-database_result<lsn> catch_up::mark_source() {
-    const auto mark = write_watermark(
-        servers_.source, {.content = "verify", .slot = servers_.source_options.slot.name});
-    if (mark) return mark->at;
-    const auto server = read_server_facts(servers_.source);
-    if (!server) return std::unexpected(server.error());
-    return server->now;
-}
-
 database_result<void> catch_up::wait_for_source(lsn mark) {
-    const auto& options = servers_.source_options;
     auto active_at = clock::now();
     std::string offsets;
     for (pause_ = {};;) {
-        // During a snapshot, the slot is inactive or does not exist yet.
-        const auto now = servers_.source.query_row(
-            "SELECT max(confirmed_flush_lsn) AS at, bool_or(active) OR EXISTS (SELECT FROM "
-            "pg_stat_activity WHERE application_name = $2::name AND datname = current_database()) "
-            "AS runs FROM pg_replication_slots WHERE slot_name = $1",
-            {options.slot.name, "weir " + options.component});
+        const auto now = read_progress(servers_.source, servers_.source_options);
         if (!now) return std::unexpected(now.error());
-        if (now->log_position("at") >= mark) return {};
+        if (now->confirmed >= mark) return {};
         const auto sum = servers_.read_state("offsets", "SELECT sum(next_offset) FROM own");
         if (!sum) return std::unexpected(sum.error());
         const auto before = std::exchange(offsets, sum->empty() ? "" : sum->front().string("sum"));
-        if (now->is_true("runs") || offsets != before) active_at = clock::now();
+        if (now->is_running || offsets != before) active_at = clock::now();
         is_stopped_ = clock::now() - active_at >= absence_max;
         if (is_stopped_) return {};
         if (auto paused = pause("the source has not caught up"); !paused) return paused;

@@ -12,6 +12,15 @@
 
 namespace weir::connectors::postgres::verify {
 
+// Returns a position after all that the source's server has committed.
+database_result<lsn> mark_source(sql_session& source, const source_settings& options);
+
+struct source_progress {
+    lsn confirmed;
+    bool is_running = false;
+};
+database_result<source_progress> read_progress(sql_session& source, const source_settings& options);
+
 struct compared_servers {
     const sdk::verifier& host;
     const source_settings& source_options;
@@ -45,7 +54,6 @@ class catch_up {
     using clock = std::chrono::steady_clock;
 
     database_result<void> pass_mark();
-    database_result<lsn> mark_source();
     database_result<void> wait_for_source(lsn mark);
     database_result<void> wait_for_sink();
     database_result<void> pause(const std::string& reason);

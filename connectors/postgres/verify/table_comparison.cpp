@@ -4,12 +4,16 @@
 #include <map>
 #include <thread>
 
+#include "connect/cdc/suspect.hpp"
 #include "connect/limits/threads.hpp"
-#include "connectors/postgres/verify/suspect.hpp"
 
 namespace weir::connectors::postgres::verify {
 namespace {
 
+using connect::cdc::observation;
+using connect::cdc::row_state;
+using connect::cdc::row_verdict;
+using connect::cdc::suspect;
 using json = base::json::value;
 using row_list = database_result<std::vector<named_row>>;
 

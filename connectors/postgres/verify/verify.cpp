@@ -2,17 +2,16 @@
 #include <algorithm>
 #include <thread>
 
-#include "base/text/glob.hpp"
 #include "base/text/lists.hpp"
 #include "connect/sdk/host_settings.hpp"
 #include "connectors/postgres/database/failure.hpp"
 #include "connectors/postgres/sink/sink.hpp"
 #include "connectors/postgres/source/snapshot/reader.hpp"
+#include "connectors/postgres/verify/compared_tables.hpp"
 #include "connectors/postgres/verify/cutover.hpp"
 #include "connectors/postgres/verify/record_steps.hpp"
 #include "connectors/postgres/verify/table_comparison.hpp"
 #include "connectors/postgres/verify/target_survey.hpp"
-#include "connectors/postgres/verify/view_query.hpp"
 
 namespace weir::connectors::postgres {
 namespace verify {
@@ -181,50 +180,6 @@ void leave_out_fields(sourced_table& table, const sink_options& options) {
     }
 }
 
-void add_views(const sdk::settings& sink, const sink_options& options, sourced_tables& into) {
-    const auto views = views_of(sink);
-    for (const auto& each : views) {
-        const auto reads = [&](const auto& input) { return base::glob_matches(input, each.topic); };
-        auto query = query_of_view(each, views, into.view_inputs);
-        if (!query || std::ranges::none_of(options.inputs, reads)) continue;
-        const auto name = options.target_of({each.topic});
-        auto columns = read_typed_columns(*into.session, *query);
-        into.tables.push_back(
-            {.topic = each.topic,
-             .schema = name.schema,
-             .name = name.table,
-             .columns = columns.value_or(std::vector<typed_column>()),
-             .is_published = true,
-             .routed_topic = each.topic,
-             .is_unwrapped = true,
-             .obstacle = columns ? "" : "Postgres cannot run its SQL: " + columns.error().text,
-             .query = std::move(*query)});
-        for (auto& column : into.tables.back().columns)
-            column.field = column.name;
-    }
-}
-
-std::expected<sourced_tables, std::string> read_compared(source_and_sink pair,
-                                                         const sdk::verifier& host) {
-    auto found = read_source_tables(pair);
-    if (!found || (found->tables.empty() && found->view_inputs.empty())) return found;
-    const auto& rules = found->settings.events.columns;
-    if (!rules.hiding().empty() || !rules.included.empty()) {
-        pair.positions = host.read_positions(pair.source.component());
-        if (pair.positions.empty()) {
-            report_general(host, "note",
-                           "cannot read the position of source " + pair.source.component() +
-                               ", so its column rules do not follow renamed columns");
-        }
-        found = read_source_tables(pair);
-        if (!found) return found;
-    }
-    const auto prepared = prepare_for_reading(found->session->underlying(),
-                                              !found->settings.snapshot.filters.empty());
-    if (!prepared) return std::unexpected(explain(prepared.error()));
-    return found;
-}
-
 }  // namespace
 }  // namespace verify
 
@@ -236,7 +191,13 @@ sdk::outcome postgres_sink::verify(const sdk::settings& given, const sdk::verifi
     for (const auto& each : given.sources()) {
         auto found = verify::read_compared({.source = each, .sink = given}, host);
         if (!found) return sdk::fatal(found.error());
-        if (found->session) verify::add_views(given, options, *found);
+        if (found->session) verify::add_views(given, *found);
+        for (auto& table : found->tables) {
+            if (table.query.empty()) continue;
+            const auto name = options.target_of({table.topic});
+            table.schema = name.schema;
+            table.name = name.table;
+        }
         if (options.names_parents() && verify::steps_of(given, "").empty())
             found->tables.insert(found->tables.end(), found->childless.begin(),
                                  found->childless.end());

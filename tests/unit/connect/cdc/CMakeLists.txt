@@ -1,1 +1,1 @@
-weir_test(cdc_test reduction_test.cpp LINK weir_cdc weir_base)
+weir_test(cdc_test reduction_test.cpp suspect_test.cpp LINK weir_cdc weir_base)

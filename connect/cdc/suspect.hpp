@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-namespace weir::connectors::postgres::verify {
+namespace weir::connect::cdc {
 
 // The rows of one side that have the same id. There is at most one if the key is unique.
 struct row_state {
@@ -42,4 +42,4 @@ class suspect {
     observation last_;
 };
 
-}  // namespace weir::connectors::postgres::verify
+}  // namespace weir::connect::cdc

@@ -1,8 +1,8 @@
-#include "connectors/postgres/verify/suspect.hpp"
+#include "connect/cdc/suspect.hpp"
 
 #include <algorithm>
 
-namespace weir::connectors::postgres::verify {
+namespace weir::connect::cdc {
 
 row_verdict suspect::observe(observation now) {
     const bool is_first = source_hashes_.empty();
@@ -19,4 +19,4 @@ row_verdict suspect::observe(observation now) {
     return is_frozen ? row_verdict::differs : row_verdict::undecided;
 }
 
-}  // namespace weir::connectors::postgres::verify
+}  // namespace weir::connect::cdc

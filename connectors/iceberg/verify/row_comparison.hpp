@@ -1,0 +1,12 @@
+// row_comparison: finds and reports the rows in which a table and its copy differ. Blocks.
+#pragma once
+
+#include "connectors/iceberg/verify/catch_up.hpp"
+#include "connectors/iceberg/verify/table_pair.hpp"
+
+namespace weir::connectors::iceberg::verify {
+
+// Ends with a summary, unless it fails. A failure has `needs_restart` only if nothing was reported.
+[[nodiscard]] result<> compare_rows(table_pair& pair, catch_up& sink);
+
+}  // namespace weir::connectors::iceberg::verify
