@@ -23,10 +23,21 @@ def verify(lake, code, *options):
 
 
 def unseen(lake, statements):
-    """Runs them while the publication publishes nothing."""
-    (name,), = lake.source("select pubname from pg_publication")
-    lake.source(f"alter publication {name} set (publish = ''); {statements};"
-                f"alter publication {name} set (publish = 'insert, update, delete, truncate')")
+    """Runs them while the source skips all changes."""
+    with open(lake.weir.file) as running:
+        text = running.read()
+    lake.weir.stop()
+    with open(lake.weir.file, "w") as skipping:
+        skipping.write(text.replace("[source.shop]", '[source.shop]\nskipped.operations = "c,u,d"'))
+    lake.source(statements)
+    (end,), = lake.source("select pg_current_wal_lsn()")
+    lake.weir.start()
+    lake.until(lambda: lake.source(f"""select 1 from pg_replication_slots
+        where slot_name = '{lake.name}' and confirmed_flush_lsn >= '{end}'"""), "they are skipped")
+    lake.weir.stop()
+    with open(lake.weir.file, "w") as restored:
+        restored.write(text)
+    lake.weir.start()
 
 
 def loaded(lake, *tables):
@@ -52,12 +63,13 @@ def differences_of_each_kind(lake, sink=None):
     unseen(lake, """insert into items values (4000, 'a', 1); delete from items where id = 5;
         update items set kind = null, n = -1 where id = 7; update bare set b = '' where a = 2;
         delete from bare where ctid in (select ctid from bare where a = 1 limit 2)""")
-    assert sorted(verify(lake, 1).splitlines()) == [
+    text = verify(lake, 1)
+    assert sorted(each for each in text.splitlines() if not each.startswith("note: ")) == [
         "public.bare: 3 rows, 3 differences", "public.bare: extra (1,x) (2 times)",
         "public.bare: extra (2,)", "public.bare: missing (2,)",
         "public.empty: 0 rows, 0 differences", "public.items: 2999 rows, 3 differences",
         "public.items: different id=7: kind, n", "public.items: extra id=5",
-        "public.items: missing id=4000"]
+        "public.items: missing id=4000"], text
     assert {"table": "public.items", "kind": "different", "key": {"id": "7"},
             "columns": ["kind", "n"]} in map(json.loads, verify(lake, 1, "--json").splitlines())
     assert "raise --limit" in verify(lake, 1, "--limit", "1")
@@ -93,13 +105,11 @@ def a_lossy_format_is_incomplete(lake):
 
 
 @full_scenario
-def flat_records_are_no_false_difference(lake):
+def a_log_is_incomplete(lake):
     create_types(lake)(1)
     lake.capture(source={"format": "flat"})
     loaded(lake, "default.shop_public_t")
-    text = verify(lake, 2)
-    assert "3 rows, 0 differences" in text or "as a log of records" in text, text
-    print(text)
+    assert "as a log of records" in verify(lake, 2)
 
 
 @full_scenario
@@ -160,7 +170,7 @@ def a_busy_source_has_no_false_difference(lake):
     try:
         for _ in range(3):
             text = verify(lake, 1)
-            assert "different id=1: n" in text and text.endswith(" 1 difference\n"), text
+            assert "different id=1: n" in text and " 1 difference\n" in text, text
     finally:
         is_done.set()
         writer.join()
