@@ -41,8 +41,8 @@ def unseen(lake, statements):
 
 
 def loaded(lake, *tables):
-    for table in tables:
-        lake.until(lambda: lake.summary(table).get("weir.state") == "streaming", f"{table} loads")
+    lake.until(lambda: all(lake.summary(each).get("weir.state") == "streaming" for each in tables),
+               f"{tables} are loaded")
 
 
 def stored(lake):
