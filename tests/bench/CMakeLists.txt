@@ -58,6 +58,8 @@ weir_bench_test(bench_security ${python} tests/bench/security.py --quick --witho
 weir_bench_test(bench_connectors ${python} tests/bench/connectors.py --connectors 20
                 --without-connect)
 weir_bench_test(bench_avro ${python} tests/bench/avro.py --quick --directory ${results}/avro)
+weir_bench_test(bench_iceberg ${python} tests/bench/iceberg.py --quick
+  --directory ${results}/iceberg)
 weir_bench_test(bench_lake ${python} tests/bench/lake.py --quick --directory ${results}/lake)
 weir_bench_test(bench_tools ${python} tests/bench/tools.py --runs 1)
 weir_bench_test(bench_transforms ${python} tests/bench/transforms.py --quick

@@ -30,6 +30,7 @@ SECTIONS = {
     "pipelines": {"tail": [["tail"]], "pipelines": [["latency"], ["to file", "to http"]]},
     "transforms": {"transforms": [["transform"]]},
     "avro": {"avro": [["snapshot", "backlog", "transform"]]},
+    "iceberg": {"iceberg": [["load", "updates"]]},
     "lake": {"lake": [["Parquet", "JSON Lines", "with zstd"]]},
     "views": {"count": [["count"]], "nexmark": [["q3", "q5", "q7", "q8", "q18"]],
               "views": [["latency"], ["restore"], ["large"]]},

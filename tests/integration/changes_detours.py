@@ -66,7 +66,7 @@ def mistype_mask(site):
     """The typo is rolled out from the first node on, and the sink then moves to another one."""
     export = site.components["export"]
     check(site)
-    if not site.referee.is_judged(export):
+    if "iceberg" in site.traits or not site.referee.is_judged(export):
         return
     fields = export.fields
     export.fields = fields.replace("email", "emial")

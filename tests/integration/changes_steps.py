@@ -13,6 +13,7 @@ from changes_components import (
     ViewReplica,
     tables_of,
 )
+from changes_iceberg import IcebergCopy
 from changes_nodes import Rejected
 from changes_views import all_views
 from node import wait_for
@@ -27,16 +28,18 @@ TRAITS = {
     "rest": "all components begin as connectors created by REST",
     "reset": "of the remedies in a message, the operator prefers `weir reset`",
     "lake": "the export is Parquet in S3",
+    "iceberg": "the export is a copy of the second source's tables in Iceberg",
 }
 Step = collections.namedtuple("Step", "function group arguments")
 STEPS = {}
 
 
-def all_components():
+def all_components(traits=()):
     """Each component comes after its inputs."""
     return [Capture("capture"), StockCapture("stock"), *all_views(),
             Replica("replica", "capture", "public"), Replica("mirror", "stock", "stock"),
-            ViewReplica("report", "totals"), Archive("archive"), Export("export")]
+            ViewReplica("report", "totals"), Archive("archive"),
+            (IcebergCopy if "iceberg" in traits else Export)("export")]
 
 
 ROLES = tuple(each.role for each in all_components())
@@ -274,7 +277,7 @@ def copy(site, component):
     """The copy has a name and an output of its own, and the other options of the original."""
     role = component.role + "_copy"
     if component.is_present and role not in site.components:
-        twin = next(each for each in all_components() if each.role == component.role)
+        twin = next(each for each in all_components(site.traits) if each.role == component.role)
         twin.role, twin.is_from_rest = role, component.is_from_rest
         twin.is_masked = getattr(component, "is_masked", False)
         twin.change(name=role, output=role, variant=component.definition.variant)

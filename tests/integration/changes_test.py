@@ -45,8 +45,9 @@ def steps_named(selection):
 def script_of(seed, names):
     """Faults need several steps on one component, so a seed favours a few steps and roles."""
     choose = random.Random(seed)
+    exports = {"lake": seed % 3 != 1, "iceberg": seed % 3 == 1 and seed > 1}
     script = [f"with:{each}" for each in TRAITS
-              if (seed % 3 != 1 if each == "lake" else choose.random() < 0.2)]
+              if (exports[each] if each in exports else choose.random() < 0.2)]
     if {"with:exact", "with:unwrap"} <= set(script):  # both choose the format of the capture
         script.remove("with:unwrap")
     favoured_names = choose.sample(names, min(len(names), 6))
@@ -78,11 +79,11 @@ class Runner:
         """Returns the fault or None, and the part of the script that has run."""
         traits = [each for each in script if each.startswith("with:")]
         steps, done = [each for each in script if each not in traits], []
-        components = all_components()
+        names = {each.partition(":")[2] for each in traits}
+        components = all_components(names)
         for each in components:
             each.is_from_rest = "with:rest" in traits
-        with Site(self.server, f"run{next(RUNS)}", components,
-                  {each.partition(":")[2] for each in traits}) as site:
+        with Site(self.server, f"run{next(RUNS)}", components, names) as site:
             plans = NoPlans() if self.options.no_plans else Plans(site, self.report)
             try:
                 site.open(self.node_count, Referee(site, plans, self.report))

@@ -327,7 +327,7 @@ def check_explains(lake):
     for options, text in (({"warehouse": None}, "unless warehouse"), ({"tasks": 2}, "must be 1"),
                           ({"table": "a.{tabel}"}, "placeholders"),
                           ({"partition_by": {"*": "week(ts)"}}, "bucket(N, COLUMN)"),
-                          ({"warehouse": "https://catalog"}, "goes in catalog")):
+                          ({"warehouse": "http://127.0.0.1:1"}, "goes in catalog")):
         code, output = check(options)
         assert code == 2 and text in output, output
     catalog = lake.use_catalog()

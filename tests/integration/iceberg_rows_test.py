@@ -182,6 +182,20 @@ def keys_from_values_and_keys_with_nulls(lake):
 
 
 @scenario
+def excluded_columns(lake):
+    lake.source(ITEMS)
+    lake.capture({"field.exclude.list": ["n"]})
+    lake.shows("items", lake.source("select id, kind from items"))
+    lake.source("alter table items rename n to m; update items set m = 0 where id = 1")
+    assert 'the excluded column "n" was renamed to "m"' in lake.failure()
+    lake.reload(lake.pipeline())
+    lake.problem("which the options had left out")
+    lake.weir.ask("POST", "/connectors/shop/snapshot", {"tables": ["public.items"]})
+    lake.agree("items")
+    lake.until(lambda: "left out" not in lake.weir.page("/health"), "the problem ends")
+
+
+@scenario
 def views_are_tables(lake):
     days = "select day, sum(price) as total from t group by day"
     lake.source("""create table t (id int primary key, day date, price numeric(5,2));

@@ -238,6 +238,14 @@ def tombstones_before_typed_rows(files):
 
 
 @scenario
+def fields_are_all_columns(files):
+    files.logs({"fields": ["value"]})
+    schema = {"type": "struct", "fields": [{"field": "n", "type": "int32"}]}
+    files.produce(("1", {"schema": schema, "payload": {"n": 5}}), ("1", None))
+    assert files.rows("events", 2) == [{"value": {"n": 5}}, {"value": None}]
+
+
+@scenario
 def keys_that_change_their_text_and_partition(files):
     files.source("create table t (id timestamp primary key, n int);"
                  "insert into t select '2026-01-01'::date + g, g from generate_series(1, 9) g")

@@ -217,7 +217,11 @@ table_layout record_table::wanted_layout(const record_shape& shape, const table_
             if (options_.fields.empty()) out.add(std::move(each), origin::member);
         }
     }
-    if (shape.kind != record_kind::row || shape.is_deletable)
+    // With `fields`, rows cannot be matched with a tombstone, which then only has a null value.
+    const bool is_tombstone =
+        !shape.has_row() && known != nullptr && !known->has(origin::operation);
+    if ((shape.kind != record_kind::row || shape.is_deletable) &&
+        !(is_tombstone && !options_.fields.empty()))
         out.add_record_columns({origin::operation, origin::key, origin::partition, origin::offset,
                                 origin::timestamp, origin::unchanged});
     if (shape.has_placeholder || !shape.omitted().empty())

@@ -23,6 +23,7 @@ struct wanted_table {
     std::vector<wanted_column> columns = {};
     std::vector<std::string> key = {};
     bool may_have_null_key = true;
+    std::vector<wanted_column> left_out = {};  // by the options
 };
 
 // Reads the member `definition` of an event. Nothing if it says that the table is gone.

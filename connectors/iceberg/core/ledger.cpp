@@ -51,6 +51,7 @@ json definition_json(const table_ledger& ledger) {
                          {"copy", ledger.is_copy},
                          {"origins", std::move(origins)},
                          {"absent", json::array_of(ledger.absent_fields)},
+                         {"unwritten", properties_json(ledger.unwritten)},
                          {"key", std::move(key)},
                          {"partition_by", ledger.partition_by},
                          {"siblings", names_json(ledger.siblings)},
@@ -76,6 +77,7 @@ result<> read_definition(const std::string& text, table_ledger& into) {
     }
     for (const auto& each : from["absent"].items())
         into.absent_fields.insert(int_of(each));
+    into.unwritten = read_properties(from["unwritten"]);
     into.partition_by = from["partition_by"].string();
     into.siblings = read_names(from["siblings"]);
     into.problem_ms = from["problem_ms"].integer().value_or(0);

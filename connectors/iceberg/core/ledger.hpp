@@ -32,6 +32,8 @@ struct table_ledger {
     bool is_copy = false;    // of a captured table or a view
     field_origins origins = {};
     std::set<int> absent_fields = {};  // that the latest changes without a definition lack
+    // The columns that the options leave out, each with its origin if that is known.
+    property_map unwritten = {};
     // How keys encode these columns. A tombstone does not say so.
     std::map<std::string, value_source> key_sources = {};
     std::string partition_by = {};          // as last applied

@@ -33,8 +33,15 @@ void watch_columns(run_context& context, table& target, const std::vector<column
                 lost + ", so it is null in the rows that they write; drop it if it is not needed");
         }
     }
-    // A view writes all its rows again.
-    if (!value.is_event() || target.is_empty()) return;
+    if (target.is_empty()) return;
+    if (!value.is_event()) {
+        if (!gained.empty())
+            context.waits.host().warn("table " + target.name().text() + ": the new column " +
+                                      gained +
+                                      " is null in the rows that the view does not write again; if "
+                                      "it has a default in the source, run weir snapshot");
+        return;
+    }
     const std::string remedy =
         "; run weir snapshot, and capture with format = \"exact\" to follow such changes";
     if (!returned.empty()) {
@@ -49,6 +56,34 @@ void watch_columns(run_context& context, table& target, const std::vector<column
                                   " is null in older rows, also if it has a default in the source" +
                                   remedy);
     }
+}
+
+result<> watch_unwritten(const run_context& context, table& target, const wanted_table& wanted,
+                         const weir_record& record) {
+    auto& unwritten = target.ledger.unwritten;
+    for (const auto& each : wanted.columns) {
+        const auto& name = each.is.name;
+        const auto found = std::ranges::find_if(unwritten, [&](const auto& known) {
+            return known.first == name || (!each.origin.empty() && known.second == each.origin);
+        });
+        if (found == unwritten.end()) continue;
+        if (found->first != name &&
+            context.options.excludes(data::view(record.topic), found->first))
+            return refuse(
+                "the excluded column " + base::json::quoted(found->first) + " was renamed to " +
+                base::json::quoted(name) +
+                "; hide its new name too, or remove the former one from field.exclude.list");
+        unwritten.erase(found);
+        if (target.ledger.is_copy && !target.is_empty())
+            target.note_problem("its older rows lack the values of column " +
+                                    base::json::quoted(name) +
+                                    ", which the options had left out; run weir snapshot",
+                                record.timestamp_ms);
+    }
+    for (const auto& each : wanted.left_out) {
+        if (auto& origin = unwritten[each.is.name]; !each.origin.empty()) origin = each.origin;
+    }
+    return {};
 }
 
 }  // namespace weir::connectors::iceberg

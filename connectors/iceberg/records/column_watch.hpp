@@ -1,4 +1,4 @@
-// column_watch: notices what changes without a definition show of dropped and renamed columns.
+// column_watch: notices the changes of columns after which older rows may be wrong.
 #pragma once
 
 #include "connectors/iceberg/table/table.hpp"
@@ -8,5 +8,9 @@ namespace weir::connectors::iceberg {
 // The table had the columns `before`, and has just been changed for this record's columns.
 void watch_columns(run_context& context, table& target, const std::vector<column>& before,
                    const wanted_table& wanted, const weir_record& record);
+
+// Notices a column that was left out and is wanted now. Refuses one that only a rename has exposed.
+[[nodiscard]] result<> watch_unwritten(const run_context& context, table& target,
+                                       const wanted_table& wanted, const weir_record& record);
 
 }  // namespace weir::connectors::iceberg

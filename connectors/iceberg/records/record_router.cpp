@@ -93,6 +93,11 @@ routed<> record_router::add(const weir_record& record, std::size_t index) {
     const bool has_keys =
         options_.keys == key_mode::record_key || options_.keys == key_mode::record_value;
     routed<> done;
+    if (options_.keys == key_mode::kafka && (op == 'd' || op == 't') && in.to.target != nullptr)
+        context_.warn_once(
+            "deletes " + in.to.name.text(),
+            "table " + in.to.name.text() +
+                " gets no deletes and truncates, because primary.key.mode is \"kafka\"");
     if (is_reloaded && has_keys) done = truncate(in);
     if (!done || value.is_absent()) return done;
     if (value.is_event() && (op == 's' || op == 't'))
@@ -181,9 +186,15 @@ result<> record_router::require(const input& in, wanted_table wanted, bool is_co
     const bool is_meant = !options_.table.empty() && !options_.table.contains('{');
     if (is_copy && topics.size() > 1 && (!is_meant || wanted.by == wanted_by::definition))
         return refuse("it would be a copy of the topics " + base::join(topics, " and ") +
-                      "; put {topic} in table, or if the first is gone, run weir reset");
+                      "; put {topic} in table, or if only one is still read, run `weir reset " +
+                      options_.name + "`");
     if (topics.size() > 1 || !ledger.owns_rows) wanted.by = wanted_by::log;
+    if (is_copy && !ledger.is_copy && !target.is_empty())
+        target.note_problem(
+            "it has rows that were appended before it became a copy; run `weir reset " +
+            options_.name + "`");
     ledger.is_copy |= is_copy;
+    if (auto done = watch_unwritten(context_, target, wanted, in.record); !done) return done;
     if (is_copy && !std::exchange(in.to.has_begun, true)) {
         const auto [offset, is_trimmed] = tables_.beginning_of(in.to.input);
         const bool begins_load = !is_trimmed && source_member(in.record, "snapshot") != "false";
@@ -252,6 +263,11 @@ routed<row_mapping*> record_router::mapping_for(const input& in) {
                            "table " + to.name.text() +
                                " gets a row for each change, because the records are not change "
                                "events; to keep a copy, set primary.key.mode = \"record_key\"");
+    if (traits.is_of_view && shape.key.empty() && options_.keys == key_mode::automatic)
+        context_.warn_once("appends " + to.name.text(),
+                           "table " + to.name.text() +
+                               " gets a row for each change, because the records of topic " +
+                               to.input + " have no key");
     return &to.mappings.emplace_front(std::move(shape), *to.target, context_, to.topic);
 }
 
@@ -338,6 +354,15 @@ routed<> record_router::add_keyed(const input& in, row_mapping& mapping, sink_ro
             return (*before)[each].is == cell_state::text;
         };
         if (!before->empty() && std::ranges::all_of(identity.key, is_given)) write.before = *before;
+        // A change of the record's key comes as a delete, so only other columns need the old row.
+        const auto is_of_key = [&](const std::string& name) {
+            return data::find_field(row_form(in.record.key).row(), name) != nullptr;
+        };
+        if (before->empty() && row_form(in.record.value).op() == 'u' &&
+            !std::ranges::all_of(options_.key_fields, is_of_key))
+            return bad_record(
+                "the update lacks the old values of primary.key.fields; set REPLICA IDENTITY FULL "
+                "in the source");
     }
     if (has_unchanged(row)) {
         const auto origin = identity.hash_of(write.before.empty() ? row : write.before);

@@ -63,6 +63,9 @@ void select_columns(const std::vector<wanted_column>& typed, const sink_options&
         return options.excludes(topic, each.is.name) &&
                std::ranges::count(into.key, each.is.name) == 0;
     });
+    for (const auto& each : typed) {
+        if (named(into.columns, each.is.name) == nullptr) into.left_out.push_back(each);
+    }
     if (options.keys == key_mode::kafka)
         add_record_columns({origin::topic, origin::partition, origin::offset}, into);
 }

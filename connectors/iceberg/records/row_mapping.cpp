@@ -36,7 +36,8 @@ row_mapping::row_mapping(record_shape shape, table& target, run_context& context
         auto described = describe_row(*is.row, context.options.columns.numeric);
         row = std::move(described.fields.source);
         for (const auto& name : described.unlimited_numerics) {
-            if (context.options.columns.numeric.kind == column_kind::string &&
+            const auto stored = std::ranges::find(columns_, name, &column::name);
+            if (stored != columns_.end() && stored->kind == column_kind::string &&
                 !context.options.columns.schema)
                 context.warn_once("numeric " + table_text_ + name,
                                   "table " + table_text_ + ": " + unlimited_numeric_warning(name));
@@ -132,6 +133,12 @@ void row_mapping::plan_key(const value_source& row, table& target) {
             (source.is == encoding::untyped ||
              (declared->is != encoding::text && declared->is != encoding::int64)))
             source = *declared;
+        if (shape_.is.is_of_view && !shape_.is.is_removal && source.is == encoding::untyped &&
+            !shape_.is.has_text_key)
+            context_.warn_once("key " + table_text_ + name,
+                               "table " + table_text_ + ": column " + base::json::quoted(name) +
+                                   " is only in the view's key, so it has the text of its JSON "
+                                   "encoding; select it to get its type");
         key_.push_back({column, plan_column(columns_[column], source, 0), key_.size()});
         identity_.key.push_back(column);
     }
@@ -212,7 +219,7 @@ void row_mapping::set_key(const weir_record& record, std::span<sink_cell> row,
         if (member != nullptr && shape_.is.is_event && cell.text() != of_row.text() &&
             error_.empty())
             error_ = "the key and the row have different values for " + base::json::quoted(name) +
-                     "; a step must change both or neither";
+                     "; a mask or step must change both or neither";
     }
 }
 

@@ -199,7 +199,8 @@ void table::note_foreign_change() {
     if (!ledger.is_copy) return;
     note_problem(
         "another engine has changed its rows, so it differs from its source; roll it back, run "
-        "weir reset, or accept that by removing its property weir.problem");
+        "`weir reset " +
+        ledger.sink + "`, or accept that by removing its property weir.problem");
 }
 
 }  // namespace weir::connectors::iceberg

@@ -1,5 +1,5 @@
-// Goal: transforms, bounds and plans follow Iceberg's specification and docs/ICEBERG.md. Method:
-// the specification's examples, tables of cases, and a seeded comparison of the index with a map.
+// Goal: transforms, bounds and plans follow Iceberg's specification and docs/ICEBERG.md.
+// Method: the specification's examples, tables of cases, and a seeded comparison with a map.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -62,7 +62,7 @@ TEST(iceberg_bounds, a_shortened_upper_bound_is_raised) {
     EXPECT_EQ(short_upper_bound(typed("text"), "ab", 2), "ab");
 }
 
-TEST(iceberg_vectors, notice_damage) {
+TEST(iceberg_vectors, are_read_back_unless_they_are_damaged) {
     position_set deleted;
     for (const std::uint32_t each : {0U, 70'000U, UINT32_MAX})
         deleted.add(each);

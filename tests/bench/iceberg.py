@@ -1,0 +1,83 @@
+#!/usr/bin/python3
+"""From Postgres to an Iceberg table in a directory, with everything on this machine: the first
+load, and a backlog of updates of random rows. Time counts from the start of Weir until it has
+committed and exited, so the updates include building the key index. DuckDB checks each result."""
+import contextlib
+import os
+import subprocess
+import sys
+import time
+
+HERE = os.path.dirname(os.path.abspath(__file__))
+sys.path.insert(0, os.path.join(HERE, "../integration"))
+
+import iceberg_readers
+
+# isort: split
+import document
+import pipelines
+from avro import READ, TABLE, insert
+from lake import children_cpu
+from node import wait_for
+from postgres_capture import Capture, component, source
+from postgres_server import Postgres
+
+SUMS = "select count(*), sum(customer), sum(total) from {}"
+UPDATES_PER_TRANSACTION = 1000
+
+
+def update(server, rows, count):
+    # A prime step visits the rows in no order, and each at most once.
+    server.psql("".join(
+        "update orders set customer = customer + 1 where id in (select n * 7368787 % "
+        f"{rows} from generate_series({begin}::bigint, {begin + UPDATES_PER_TRANSACTION - 1}) n);\n"
+        for begin in range(0, count, UPDATES_PER_TRANSACTION)))
+
+
+def measure(weir, server, count):
+    began, cpu, memory = time.monotonic(), children_cpu(), 0
+    weir.start()
+
+    def is_done():
+        nonlocal memory
+        # Asking for the metrics more often would take a part of the CPU time.
+        with contextlib.suppress(subprocess.TimeoutExpired):
+            weir.process.wait(0.1)
+        memory = max(memory, weir.rss_mib("RssAnon"))
+        return weir.alive() and weir.metric(READ) >= count
+    wait_for(is_done, 900, f"{count} records")
+    weir.stop()
+    seconds, cpu = time.monotonic() - began, children_cpu() - cpu
+    table = f"iceberg_scan('{weir.path('lake/public/orders')}')"
+    found = iceberg_readers.duckdb_connection().sql(SUMS.format(table)).fetchall()
+    assert found == server.sql(SUMS.format("orders")), found
+    return {"records_per_s": round(count / seconds), "cpu_s_per_million": cpu * 1e6 / count,
+            "anonymous_mib": memory}
+
+
+def repetition(options):
+    with Postgres(max_wal_size="8GB", autovacuum="off") as server, contextlib.ExitStack() as stack:
+        weir = stack.push(Capture({}))
+        server.sql(TABLE)
+        insert(server, 0, options.rows)
+        weir.write(source("pg", {"dsn": server.dsn(), "format": "exact"}) + component(
+            "sink", "lake", {"from": ["pg.*"], "warehouse": weir.path("lake"),
+                             "commit.every": "10s"}, "iceberg"))
+        yield {"work": "load", "system": "Weir", **measure(weir, server, options.rows)}
+        update(server, options.rows, options.updates)
+        yield {"work": "updates", "system": "Weir", **measure(weir, server, options.updates)}
+
+
+def main():
+    parser = pipelines.parser_of(__doc__, None, has_seconds=False)
+    parser.add_argument("--rows", type=int, default=10_000_000)
+    parser.add_argument("--updates", type=int, default=2_000_000)
+    options = pipelines.parse(parser)
+    if options.quick:
+        options.rows, options.updates, options.repetitions = 20_000, 5000, 1
+    document.report(options, "iceberg", [row for _ in range(options.repetitions)
+                                         for row in repetition(options)])
+
+
+if __name__ == "__main__":
+    main()
