@@ -12,7 +12,7 @@
 namespace weir::connectors::iceberg {
 namespace {
 
-// Calls `work(context)` without waiting after errors.
+// Calls `work(context)` without waiting after errors. Loading a table writes nothing.
 sdk::outcome with_context(const sdk::host& host, const sdk::settings& given,
                           const std::function<result<>(run_context&)>& work) {
     auto options = read_options(given);
@@ -20,7 +20,8 @@ sdk::outcome with_context(const sdk::host& host, const sdk::settings& given,
         return sdk::fatal(options.errors[0].first + ": " + options.errors[0].second);
     const auto library = parquet::load_library();
     if (!library) return sdk::fatal(library.error());
-    run_context context(std::move(options), host, {.library = *library, .wait_ms_max = 0});
+    run_context context(std::move(options), host,
+                        {.library = *library, .wait_ms_max = 0, .is_read_only = true});
     const auto done = work(context);
     if (done) return sdk::ok();
     return done.error().heals || done.error().needs_restart ? sdk::retry(done.error().reason)

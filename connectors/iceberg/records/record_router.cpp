@@ -32,6 +32,20 @@ std::unexpected<record_failure> lacks_old_row() {
         "the event has neither a key nor the old row; set REPLICA IDENTITY FULL in the source");
 }
 
+// One pass over the source block. MySQL's events have a database in place of the schema.
+void add_source(const weir_value& event, record_origin& to) {
+    const auto* source = data::find_field(event, "source");
+    if (source == nullptr || source->kind != WEIR_MAP) return;
+    const auto members = data::items(*source);
+    for (std::size_t at = 0; at < members.size(); at += 2) {
+        if (members[at + 1].kind != WEIR_STRING) continue;
+        const auto name = data::text(members[at]);
+        if (name == "schema" || (name == "db" && to.schema.empty()))
+            to.schema = data::text(members[at + 1]);
+        if (name == "table") to.table = data::text(members[at + 1]);
+    }
+}
+
 // The host puts this header on an empty record if the sink's steps drop a truncate.
 bool follows_dropped_truncate(const weir_record& record) {
     if (record.header_count == 0 || row_form(record.value).is_event()) return false;
@@ -83,10 +97,7 @@ routed<> record_router::add(const weir_record& record, std::size_t index) {
     const bool is_reloaded = follows_dropped_truncate(record);
     if (value.is_absent() && !is_reloaded) return add_tombstone(record, index, input_topic);
     record_origin origin{data::view(record.topic)};
-    if (value.is_event())
-        origin = {origin.topic, source_member(record, "schema"), source_member(record, "table")};
-    // MySQL's events have a database in place of the schema.
-    if (value.is_event() && origin.schema.empty()) origin.schema = source_member(record, "db");
+    if (value.is_event()) add_source(value.event(), origin);
     const input in{record, index, feed_for(input_topic, origin)};
     if (auto done = find_table(in.to, nullptr); !done) return done;
     if (is_applied(in)) return {};

@@ -31,7 +31,7 @@ int version_for(const sink_options& options) {
 result<std::string> apply_partitioning(run_context& context, const table_name& name,
                                        table_format& to) {
     const auto* entry = context.options.partitioning_of(name);
-    const auto text = entry == nullptr ? "" : entry->second;
+    auto text = entry == nullptr ? "" : entry->second;
     const auto done = set_partitioning(to, parse_partition_by(text).value());
     if (done) return text;
     const auto reason = "partition_by = \"" + text + "\" does not fit: " + done.error().reason;

@@ -90,6 +90,7 @@ TEST(iceberg_evolution, follows_the_numbers_of_columns) {
                                 {typed("int", "c"), "7.4", "5"}});
     const auto kept = evolve(first.format, first.origins, later, {.keeps_dropped = true});
     std::vector<std::string> fields;
+    fields.reserve(kept.format.schema.columns.size());
     for (const auto& each : kept.format.schema.columns)
         fields.push_back(std::to_string(each.id) + " " + each.name + " " + iceberg_type(each));
     EXPECT_THAT(fields, ElementsAre("1 b long", "4 a string", "3 c_former_3 int", "5 c int"));
