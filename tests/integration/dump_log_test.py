@@ -182,7 +182,8 @@ def check_damaged(pair, directory, partition):
         "cut": raw[:-5],
         "cut-in-header": raw[:starts[3] + 10],
         "few-zeros": raw + bytes(17),
-        "flipped": put(second + 200, bytes([raw[second + 200] ^ 0x40]))(raw),
+        # Batch sizes vary, so a fixed position could miss the bytes that a checksum covers.
+        "flipped": put(raw.index(b"Wert", second), b"w")(raw),
         "offset-back": put(starts[4], struct.pack(">q", 3))(raw),
         "offset-negative": put(starts[4], struct.pack(">q", -30))(raw),
         "horizon": put(starts[4] + 22, bytes([raw[starts[4] + 22] | 0x40]))(raw),

@@ -42,6 +42,21 @@ def blackhole(tasks=1, topics="t"):
     return {"connector.class": "blackhole", "topics": topics, "tasks.max": str(tasks)}
 
 
+def is_refused(worker, name, limit):
+    """Creates a connector of two tasks, and deletes it again if both find room."""
+    def outcome():
+        tasks = worker.rest.tasks(name)
+        if any(limit in each.get("trace", "") for each in tasks):
+            return "refused"
+        return "running" if [each["state"] for each in tasks] == ["RUNNING"] * 2 else None
+
+    worker.rest.create(name, blackhole(2))
+    if wait_for(outcome, SECONDS, f"{name} runs or reports: {limit}") == "refused":
+        return True
+    worker.rest.ok("DELETE", connector_path(name))
+    return False
+
+
 def check_limit(worker, limit):
     with worker:
         produce(worker, "first\n")
@@ -57,8 +72,8 @@ def check_limit(worker, limit):
         worker.rest.await_trace("many", limit)
         await_delivery(worker, "other", "restarted")
 
-        worker.rest.create("waiting", blackhole(2))
-        worker.rest.await_trace("waiting", limit)
+        # A starting task takes more than a running one, so there is room after the first refusal.
+        wait_for(lambda: is_refused(worker, "waiting", limit), SECONDS, "the node is full")
         worker.rest.ok("DELETE", connector_path("many"))
         worker.rest.await_state("waiting")
         worker.stop()

@@ -50,7 +50,8 @@ TEST(column, widens_to_a_type_that_holds_both) {
                                                 {"numeric(38)", "numeric(2,1)", "text"},
                                                 {"int[]", "bigint[]", "bigint[]"},
                                                 {"int[]", "int", "text"},
-                                                {"timestamp", "timestamptz", "text"},
+                                                {"timestamp", "timestamptz", "timestamptz"},
+                                                {"timestamp", "bigint", "text"},
                                                 {"date", "date", "date"}};
     for (const auto& [first, second, both] : cases) {
         EXPECT_EQ(type_name(widened(type_of(first), type_of(second))), both);
