@@ -1,7 +1,8 @@
 // Apache Iceberg's REST catalog and its generic reader. Each line of the input is a command in
 // JSON, and gets one line of JSON as its answer. The program exits at the end of the input.
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
@@ -76,6 +77,9 @@ public class IcebergPeer {
       value = ByteBuffer.wrap(HexFormat.of().parseHex(literal.get("hex").asText()));
     } else if (literal.isBoolean()) {
       value = literal.asBoolean();
+    } else if (Double.isInfinite(literal.doubleValue())) {
+      // Iceberg takes an infinite double for a value that no float can equal.
+      value = literal.floatValue();
     } else if (literal.isNumber()) {
       value = literal.numberValue();
     }
@@ -109,7 +113,7 @@ public class IcebergPeer {
   }
 
   public static void main(String[] arguments) throws Exception {
-    var json = new ObjectMapper();
+    var json = JsonMapper.builder().enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS).build();
     var input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     for (String line; (line = input.readLine()) != null; ) {
       var command = json.readTree(line);
