@@ -23,7 +23,7 @@ class IcebergCopy(Component):
     def options(self, site):
         return {"from": [site.components["stock"].topic("stock.*")], "commit.every": "200ms",
                 "warehouse": self.warehouse(site), "compaction.files": 3,
-                "properties": {"write.metadata.previous-versions-max": "1000"}, **self.variant}
+                "properties.write.metadata.previous-versions-max": "1000", **self.variant}
 
     def rows(self, site, table):
         directory = f"{self.warehouse(site)}/{table.replace('.', '/')}/metadata"
