@@ -81,8 +81,7 @@ class path_catalog final : public catalog {
                 " holds the table of a catalog; set catalog, or choose another warehouse");
         const auto first =
             first_metadata(wanted, {random_uuid(), location_of(name)}, base::wall_ms());
-        const auto published = files_->publish(version_of(name, 1), first.dump());
-        return published ? result<>() : std::unexpected(published.error());
+        return status_of(files_->publish(version_of(name, 1), first.dump()));
     }
 
     result<std::vector<table_name>> list() override {

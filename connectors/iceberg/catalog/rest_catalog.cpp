@@ -78,7 +78,7 @@ class rest_catalog final : public catalog {
             }
             if (reply) reply = ask(call, exists);
         }
-        return reply ? result<>() : std::unexpected(reply.error());
+        return status_of(reply);
     }
 
     result<std::vector<table_name>> list() override {

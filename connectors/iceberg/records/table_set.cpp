@@ -239,21 +239,30 @@ void table_set::advance(const weir_cut& cut) {
     }
 }
 
-result<std::vector<std::unique_ptr<table>>> open_own_tables(run_context& context) {
+result<std::vector<std::pair<table_name, loaded_table>>> load_own_tables(run_context& context) {
     const auto names = context.around.tables->list();
     if (!names) return std::unexpected(names.error());
     const auto pattern = context.options.table_for({"*", "*", "*"}).text();
-    std::vector<std::unique_ptr<table>> out;
+    std::vector<std::pair<table_name, loaded_table>> out;
     for (const auto& name : *names) {
         if (!base::glob_matches(pattern, name.text())) continue;
         const auto found = context.around.tables->load(name);
         // The sink writes no table that it cannot read.
         if (!found && (found.error().heals || found.error().needs_restart))
             return failure_of(name, found.error());
-        if (!found || !*found ||
-            property_of((*found)->metadata->properties, sink_property) != context.options.name)
-            continue;
-        auto opened = table::open(context, name, **found);
+        if (found && *found &&
+            property_of((*found)->metadata->properties, sink_property) == context.options.name)
+            out.emplace_back(name, **found);
+    }
+    return out;
+}
+
+result<std::vector<std::unique_ptr<table>>> open_own_tables(run_context& context) {
+    const auto own = load_own_tables(context);
+    if (!own) return std::unexpected(own.error());
+    std::vector<std::unique_ptr<table>> out;
+    for (const auto& [name, found] : *own) {
+        auto opened = table::open(context, name, found);
         if (!opened) return std::unexpected(opened.error());
         out.push_back(std::move(*opened));
     }

@@ -55,7 +55,8 @@ class table_set {
     std::map<std::string, std::vector<table_name>> hints_;  // by topic
 };
 
-// The tables in the catalog that belong to the sink.
+// The tables in the catalog that belong to the sink. Only the second function reads manifests.
+result<std::vector<std::pair<table_name, loaded_table>>> load_own_tables(run_context& context);
 result<std::vector<std::unique_ptr<table>>> open_own_tables(run_context& context);
 // Those of them that the topic feeds. With `adopts`, if there is none, it adds the existing table
 // that the topic's name suggests, and refuses a topic without one.

@@ -9,6 +9,19 @@ bool is_flat_list(const column& of) {
 
 }  // namespace
 
+std::vector<std::optional<std::string>> element_texts(const column& list, std::string_view cell) {
+    const auto& element = list.children.front();
+    const auto levels = take_value(cell, 0);
+    auto values = take_value(cell, 0);
+    std::vector<std::optional<std::string>> out;
+    // Level 1 is an empty list, 2 a null element, and 3 a value.
+    for (std::size_t at = 0; at < levels.size() && levels[at] > 1; at += 2) {
+        auto& text = out.emplace_back();
+        if (levels[at] > 2) text = cell_text(element, take_value(values, fixed_bytes(element)));
+    }
+    return out;
+}
+
 value_fit cell_maker::make(const column_plan& plan, const weir_value& value, data::arena& memory,
                            sink_cell& out) {
     out = null_cell;
@@ -46,17 +59,11 @@ value_fit cell_maker::convert(sink_cell cell, const column& from, const column& 
     if (from.children.empty()) return parse(cell_text(from, cell.text()), to, memory, out);
     why_ = "has another structure";
     if (!is_flat_list(from) || !is_flat_list(to)) return value_fit::invalid;
-    auto packed = cell.text();
-    const auto levels = take_value(packed, 0);
-    auto values = take_value(packed, 0);
-    const auto& element = from.children.front();
+    const auto texts = element_texts(from, cell.text());
     std::vector<weir_value> items;
-    // Level 1 is an empty list, 2 a null element, and 3 a value.
-    for (std::size_t at = 0; at < levels.size() && levels[at] > 1; at += 2) {
-        items.push_back(levels[at] == 2 ? data::make_null()
-                                        : data::make_string(memory.copy(cell_text(
-                                              element, take_value(values, fixed_bytes(element))))));
-    }
+    items.reserve(texts.size());
+    for (const auto& each : texts)
+        items.push_back(each ? data::make_string(*each) : data::make_null());
     return make(plan_column(to, {.is = data::encoding::json_text, .is_exact = true}, 0),
                 data::make_array(items), memory, out);
 }

@@ -6,6 +6,9 @@
 
 namespace weir::connectors::iceberg {
 
+// The text of each element, or nothing for a null. The elements have no children.
+std::vector<std::optional<std::string>> element_texts(const column& list, std::string_view cell);
+
 class cell_maker {
   public:
     // The plan begins at leaf 0. The cell is null unless the fit is `exact` or `nearest`.

@@ -11,6 +11,12 @@ struct open_commit {
     bool is_applied = false;
 };
 
+// The table's state may be half updated, so this run cannot try again.
+std::unexpected<failure> end_run(const table& of, const failure& why) {
+    return failure_of(of.name(),
+                      {.reason = why.reason, .needs_restart = why.heals || why.needs_restart});
+}
+
 // Sends the commits as one request, and asks their tables what has happened. A failure that heals
 // means that some are still open.
 result<> send_together(run_context& context, std::span<open_commit> commits) {
@@ -25,11 +31,7 @@ result<> send_together(run_context& context, std::span<open_commit> commits) {
         const auto found = answer && *answer ? *answer : reload(context, *each.of);
         const auto state =
             found ? each.of->settle(*each.attempt, *found) : std::unexpected(found.error());
-        // The table's state may be half updated, so this run cannot try again.
-        if (!state)
-            return failure_of(each.of->name(), {.reason = state.error().reason,
-                                                .needs_restart = state.error().heals ||
-                                                                 state.error().needs_restart});
+        if (!state) return end_run(*each.of, state.error());
         each.is_applied = *state == commit_state::applied;
         if (*state == commit_state::outdated) {
             each.attempt.reset();
@@ -52,10 +54,7 @@ result<> send_open(run_context& context, std::vector<open_commit>& open,
         // After a conflict, the other engine's snapshot may be newer than the common time.
         auto prepared =
             each.of->prepare(std::max(timestamp_ms, each.of->metadata()->last_updated_ms));
-        if (!prepared)
-            return failure_of(each.of->name(), {.reason = prepared.error().reason,
-                                                .needs_restart = prepared.error().heals ||
-                                                                 prepared.error().needs_restart});
+        if (!prepared) return end_run(*each.of, prepared.error());
         each.attempt = std::move(*prepared);
     }
     std::erase_if(open, [](const open_commit& each) { return !each.attempt; });

@@ -2,8 +2,8 @@
 
 #include <thread>
 
-#include "base/text/glob.hpp"
 #include "base/time/backoff.hpp"
+#include "connectors/iceberg/records/table_set.hpp"
 
 namespace weir::connectors::iceberg::verify {
 namespace {
@@ -23,19 +23,11 @@ std::string lag_reason(std::int64_t commit_ms, std::chrono::milliseconds wait_ma
 }  // namespace
 
 result<std::map<table_name, table_ledger>> read_own_ledgers(run_context& context) {
-    const auto names = context.around.tables->list();
-    if (!names) return std::unexpected(names.error());
-    const auto pattern = context.options.table_for({"*", "*", "*"}).text();
+    const auto own = load_own_tables(context);
+    if (!own) return std::unexpected(own.error());
     std::map<table_name, table_ledger> out;
-    for (const auto& name : *names) {
-        if (!base::glob_matches(pattern, name.text())) continue;
-        const auto found = context.around.tables->load(name);
-        // The sink writes no table that it cannot read.
-        if (!found && (found.error().heals || found.error().needs_restart))
-            return failure_of(name, found.error());
-        if (!found || !*found) continue;
-        auto stored = read_ledger(*(*found)->metadata);
-        if (stored && stored->ledger.sink == context.options.name)
+    for (const auto& [name, found] : *own) {
+        if (auto stored = read_ledger(*found.metadata))
             out.emplace(name, std::move(stored->ledger));
     }
     return out;

@@ -12,16 +12,8 @@ namespace {
 std::string nested_text(const column& type, std::string_view cell) {
     const auto& element = type.children.front();
     if (type.kind != column_kind::list || !element.children.empty()) return "...";
-    const auto levels = take_value(cell, 0);
-    auto values = take_value(cell, 0);
-    std::vector<std::string> items;
-    // Level 1 is an empty list, 2 a null element, and 3 a value.
-    for (std::size_t at = 0; at < levels.size() && levels[at] > 1; at += 2) {
-        items.push_back(levels[at] == 2
-                            ? "NULL"
-                            : cell_text(element, take_value(values, fixed_bytes(element))));
-    }
-    return "{" + base::join(items, ",") + "}";
+    const auto shown = [](const auto& text) { return text.value_or("NULL"); };
+    return "{" + base::join(element_texts(type, cell), ",", shown) + "}";
 }
 
 }  // namespace
