@@ -52,7 +52,7 @@ void set_iceberg_table(const key_rule& rule, std::string_view names, table_draft
 }
 
 void set_client_credential(const key_rule& rule, std::string_view text, table_draft& draft) {
-    // A reference has colons of its own.
+    // Skip the colons inside references such as ${env:NAME}.
     auto colon = text.find_first_of(":{");
     while (colon != text.npos && text[colon] == '{')
         colon = text.find_first_of(":{", text.find('}', colon));

@@ -131,8 +131,7 @@ void iceberg_sink::report() {
     counter("weir_iceberg_sink_removed_files_total", "Unused files that the sink has deleted.",
             counts.removed_files);
     counter("weir_iceberg_sink_unfit_values_total",
-            "Values that were written as the nearest one that their column can hold.",
-            counts.unfit_values);
+            "Values that did not fit their column and were approximated.", counts.unfit_values);
 }
 
 }  // namespace weir::connectors::iceberg

@@ -86,7 +86,7 @@ class schema_evolver {
     // The field ID for each wanted column, or 0.
     std::vector<int> match() const {
         std::map<std::string, int> by_origin;
-        // A field precedes the former one that it has replaced.
+        // A retyped column may have two fields. The new one comes first, so it is chosen.
         for (const auto& each : columns_)
             by_origin.try_emplace(origin_of(each.id), each.id);
         by_origin.erase("");

@@ -151,8 +151,8 @@ result<found_ledger> read_ledger(const table_metadata& table) {
     const bool precedes_sink = is_rolled_back && progress == &properties;
     if (precedes_sink && out.ledger.owns_rows && table.current != no_snapshot)
         return refuse(
-            "it was rolled back to a snapshot whose offsets are unknown; roll it back to one that "
-            "has weir.offsets, or drop it");
+            "it was rolled back to a snapshot without offsets; roll back to a snapshot that has "
+            "weir.offsets in its summary, or drop the table");
     if (!precedes_sink) read = read_progress(*progress, out.ledger);
     if (!read) return std::unexpected(read.error());
     return out;

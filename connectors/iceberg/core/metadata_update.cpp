@@ -68,7 +68,7 @@ result<> add_snapshot(const json& added, json& table) {
     return {};
 }
 
-// The snapshot is the one that was added last.
+// Points the branch main at the snapshot that the same request has just added.
 void set_main(const json& update, json& table) {
     auto refs = table["refs"].is_object() ? table["refs"] : json::object();
     refs.set("main", without(update, [](const auto& name) {

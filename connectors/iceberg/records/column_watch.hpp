@@ -9,7 +9,8 @@ namespace weir::connectors::iceberg {
 void watch_columns(run_context& context, table& target, const std::vector<column>& before,
                    const wanted_table& wanted, const weir_record& record);
 
-// Notices a column that was left out and is wanted now. Refuses one that only a rename has exposed.
+// Reports a problem if the options now include a column that older rows lack. Fails if the source
+// has renamed an excluded column, because the sink would then write its values.
 [[nodiscard]] result<> watch_unwritten(const run_context& context, table& target,
                                        const wanted_table& wanted, const weir_record& record);
 

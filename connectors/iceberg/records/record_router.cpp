@@ -183,7 +183,7 @@ routed<> record_router::truncate(const input& in) {
     if (is_first && data::begins_snapshot(row_form(in.record.value).event())) return {};
     return refuse("a truncate in topic " + in.to.input + " would also delete the rows of " +
                   (is_shared ? "other source tables" : "other writers") +
-                  "; give each source table a table of its own");
+                  "; write each source table to a separate Iceberg table");
 }
 
 result<> record_router::require(const input& in, wanted_table wanted, bool is_copy) {

@@ -106,7 +106,7 @@ class directory_storage final : public storage {
 
   private:
     sdk::confinement limits_;
-    std::unique_ptr<disk> disk_;  // has no state of its own
+    std::unique_ptr<disk> disk_;  // stateless, so threads can share it
 };
 
 }  // namespace

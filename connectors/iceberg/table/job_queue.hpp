@@ -1,5 +1,5 @@
-// job_queue: runs jobs in order on a thread of its own, which starts with the first one. When it
-// is destroyed, it cancels the running job and drops the others.
+// job_queue: runs jobs in order on one background thread, which the first add() starts. The
+// destructor cancels the running job and drops the waiting jobs.
 #pragma once
 
 #include <atomic>
