@@ -57,7 +57,7 @@ weir_connector(postgres
   source/table_follower.cpp source/source_state.cpp
   source/table_reading.cpp types/codec.cpp types/exact_codec.cpp
   types/initial.cpp types/placeholder.cpp types/schema_book.cpp types/sql_hints.cpp
-  source/rewrite_probe.cpp verify/cutover.cpp verify/record_steps.cpp
+  source/ddl_probe.cpp database/definition_stamp.cpp verify/cutover.cpp verify/record_steps.cpp
   verify/schema_comparison.cpp sink/hidden_columns.cpp sink/parent_parts.cpp sink/part_sql.cpp
   source/exact/partition_family.cpp sink/part_builder.cpp source/commit_wait.cpp
   verify/target_survey.cpp verify/view_query.cpp verify/compared_tables.cpp

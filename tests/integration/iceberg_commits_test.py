@@ -174,9 +174,9 @@ def maintenance_bounds_the_files(lake, commits=25):
         lake.until(lambda n=number: lake.rows("items", where=("n", "=", -n)), "the commit")
         if number == 5:
             lake.weir.kill()
-            orphan = max(lake.stored_files("items")).rsplit("-", 2)[0] + "-999-x.parquet"
-            for name in (orphan, "other.parquet"):
-                open(f"{lake.directory('public.items')}/data/{name}", "w").close()
+            orphan = max(lake.used_files("items")).rsplit("-", 2)[0] + "-999-x.parquet"
+            for name in (f"data/{orphan}", "data/other.parquet", "metadata/version-hint.text.1.tmp"):
+                open(f"{lake.directory('public.items')}/{name}", "w").close()
             lake.weir.start()
     lake.agree("items")
     lake.until(lambda: lake.stored_files("items") == lake.used_files("items") | {"other.parquet"}

@@ -84,6 +84,43 @@ def rows_of_the_past(views):
         assert done.returncode == 2 and reason in done.stderr, done
 
 
+@scenario
+def ddl_without_events(views, other_tables=0):
+    """Each transaction changes `items` by DDL, and writes the new total to `totals`."""
+    total = "(select sum(n + length(size::text)) from items)"
+    views.source(f"""create type size as enum ('s');
+        create table items (id int primary key, n int, size size) partition by list (id);
+        create table first partition of items for values in (1);
+        insert into items values (1, 1, 's');
+        create table totals (id int primary key, total int); insert into totals select 1, {total}""")
+    for number in range(other_tables):
+        views.source(f"create table other_{number} (id int primary key)")
+    view = views.add("both", "id", f"select id, total, {total} as computed from totals")
+    views.run()
+    views.agree()
+    times = []
+    for ddl in ("alter table items alter n type bigint using n * 2",
+                "alter type size rename value 's' to 'small'",
+                "create table later (like items); insert into later values (2, 5, 'small');"
+                "alter table items attach partition later for values in (2)"):
+        views.source(f"{ddl}; update totals set total = {total}")
+        views.until(lambda: len(ask(views, "select _op from totals").stdout.splitlines())
+                    == len(times) + 2, "the update is in its topic")
+        times.append(now())
+        views.agree()
+    assert [each["computed"] - each["total"] for each in view.values()] == [0] * 4, view.values()
+    for time in times:
+        if ask(views, view.sql, time).returncode != 0:
+            time = refused(views, view.sql, time, "was still being loaded")
+        row, = rows(views, view.sql, time)
+        assert row["computed"] == row["total"], (time, row)
+
+
+@full_scenario
+def ddl_among_many_tables(views):
+    ddl_without_events(views, 1100)
+
+
 @full_scenario
 def one_cut_for_tables_and_views(views):
     bank = Bank(views)

@@ -219,17 +219,22 @@ text_result<void> time_travel::check_partition(const past_moment& moment,
     return std::unexpected("compaction has removed earlier versions of the rows of " + topic);
 }
 
-text_result<void> time_travel::check(const past_moment& moment, const cuts::partition_offsets& ends,
-                                     bool is_now) {
-    const bool is_current = is_now && lagging(moment, base::wall_us()).empty();
+// Only for the wanted time: a query at another time is planned with the partitions of that time.
+text_result<void> time_travel::check_partition_lists() const {
     for (const auto& [table, topics] : partitions_) {
-        const auto at = moment.topics.find(topics.front());
-        if (at == moment.topics.end()) continue;
+        const auto at = found_.topics.find(topics.front());
+        if (at == found_.topics.end()) continue;
         const auto& listed = at->second.cut.head->partitions;
         if (!listed.contains(table) || listed.at(table) != topics ||
             std::ranges::binary_search(at->second.cut.content.loading, table))
             return std::unexpected(table + " had other partitions at the last common cut");
     }
+    return {};
+}
+
+text_result<void> time_travel::check(const past_moment& moment, const cuts::partition_offsets& ends,
+                                     bool is_now) {
+    const bool is_current = is_now && lagging(moment, base::wall_us()).empty();
     for (const auto& [name, end] : ends) {
         if (!cluster_->parts().contains(name))
             return std::unexpected(name.first + " was deleted and created again");
@@ -241,6 +246,8 @@ text_result<void> time_travel::check(const past_moment& moment, const cuts::part
 text_result<void> time_travel::check_records(const cuts::topic_list& tables) {
     tables_ = tables;
     if (auto described = describe_topics(); !described) return described;
+    if (const auto same = check_partition_lists(); !same)
+        return std::unexpected(same.error() + "; try a later time");
     // Compaction cannot have passed the present within a moment.
     const bool is_recent = wanted_.is_now && base::wall_us() - wanted_.time_us < usual_lag_us;
     const auto kept = check(found_, ends_, is_recent);

@@ -48,6 +48,7 @@ class time_travel {
     text_result<doubtful_ends> survey_compaction(const cuts::partition_name& partition);
     text_result<void> check_partition(const past_moment& moment, const cuts::partition_name& of,
                                       std::int64_t end, bool is_current);
+    text_result<void> check_partition_lists() const;
     text_result<void> check(const past_moment& moment, const cuts::partition_offsets& ends,
                             bool is_now);
     text_result<void> try_time(wanted_time time);

@@ -428,8 +428,8 @@ sdk::outcome postgres_source::poll_stream(milliseconds timeout, sdk::source_batc
     into.drained = !into.open && !task_.events->has_more();
     tables_.note_key_collisions();
     tables_.expire_survey();
-    if (task_.exact && !into.open && !failed && (unit_is_open_ || !task_.writer->records().empty()))
-        tables_.look_for_rewrites();
+    if (!into.open && !failed && (unit_is_open_ || !task_.writer->records().empty()))
+        tables_.look_for_ddl();
     if (tables_.needs_survey() && !into.open && !failed) tables_.take_other_tables();
     if (!signals_.waiting().empty() && !into.open && !failed) signals_.perform_waiting();
     if (task_.events->reached().at >= task_.opened.captured.server.now)

@@ -220,10 +220,10 @@ void table_follower::take_other_tables() {
     (void)adopt_survey();
 }
 
-void table_follower::look_for_rewrites() {
+void table_follower::look_for_ddl() {
     if (task_.opened.is_former || task_.opened.exporter) return;
-    if (probe_.finds_new_file(*task_.opened.catalogue, task_.opened.captured.tables,
-                              task_.events->last_transaction()))
+    if (probe_.finds_change(*task_.opened.catalogue, task_.opened.captured.stamp,
+                            task_.events->last_transaction()))
         (void)adopt_survey();
 }
 

@@ -1,8 +1,8 @@
 // table_follower: keeps a running source up to date with its tables: surveys, findings, back-fills.
 #pragma once
 
+#include "connectors/postgres/source/ddl_probe.hpp"
 #include "connectors/postgres/source/publication/table_survey.hpp"
-#include "connectors/postgres/source/rewrite_probe.hpp"
 #include "connectors/postgres/source/topic_flaws.hpp"
 
 namespace weir::connectors::postgres {
@@ -26,7 +26,7 @@ class table_follower {
     // Whether a survey is due although the watch has seen no change.
     bool needs_survey() const { return needs_survey_; }
     void take_other_tables();
-    void look_for_rewrites();
+    void look_for_ddl();
     // Surveys the tables unless that has happened since expire_survey(). False: it failed.
     bool refresh_survey() { return has_fresh_survey_ || adopt_survey(); }
     void expire_survey() { has_fresh_survey_ = false; }
@@ -45,7 +45,7 @@ class table_follower {
     source_state& task_;
     loading_topics& loading_;
     topic_flaws& flaws_;
-    rewrite_probe probe_;
+    ddl_probe probe_;
     std::map<oid, lsn> named_at_;  // the survey that found a table renamed, or a root stale
     std::set<std::string, std::less<>> reported_;
     std::set<std::string, std::less<>> findings_;  // of the last survey

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "connectors/postgres/database/catalogue.hpp"
+#include "connectors/postgres/database/definition_stamp.hpp"
 #include "connectors/postgres/database/used_types.hpp"
 #include "connectors/postgres/source/options.hpp"
 
@@ -23,6 +24,7 @@ struct server_survey {
     std::vector<slot_facts> slots;
     std::optional<publication_facts> publication;
     published_list listed;                  // all tables of the database
+    definition_stamp stamp;                 // not newer than `tables`
     std::vector<table_facts> tables;        // that are captured
     std::vector<table_facts> signal_table;  // empty if there is none
     money_locale money;

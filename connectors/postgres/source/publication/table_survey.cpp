@@ -50,6 +50,16 @@ database_result<std::vector<table_facts>> read_captured(const source_settings& s
         on, [&](auto schema, auto table) { return settings.tables.captures(schema, table); });
 }
 
+// A partition may be read for a captured root.
+std::vector<oid> stamped_tables(const source_settings& settings, const published_list& listed) {
+    std::vector<oid> out;
+    for (const auto& each : listed.tables) {
+        if (each.is_partition || settings.tables.captures(each.schema, each.name))
+            out.push_back(each.id);
+    }
+    return out;
+}
+
 // Whether each table that is published both times has the same columns.
 bool has_same_columns(const publication_facts& before, const publication_facts& after) {
     std::unordered_map<oid, const std::vector<std::string>*> columns;
@@ -209,6 +219,7 @@ class surveyor {
         out_.listed.hidings = key_steps(settings_).hidings();
         out_.listed.publication = shape_of(out_.publication);
         out_.state = state_of(settings_, now_.listed);
+        out_.stamp = std::move(now_.stamp);
         out_.server = std::move(now_.server);
         out_.user = std::move(now_.rights.user);
     }
@@ -240,8 +251,9 @@ database_result<server_survey> read_survey(const source_settings& settings, sql_
         return std::unexpected(error);
     if (out.server.version < oldest_version) return out;
     const auto& name = settings.publication.name;
-    const bool is_read =
-        keep(read_slots(on), out.slots) && keep(read_published(on, name), out.listed);
+    const bool is_read = keep(read_slots(on), out.slots) &&
+                         keep(read_published(on, name), out.listed) &&
+                         keep(read_stamp(on, stamped_tables(settings, out.listed)), out.stamp);
     if (!is_read) return std::unexpected(error);
     if (auto read = read_matching(settings, on, out); !read) return std::unexpected(read.error());
     // Definition events need a WAL position that is not older than the tables.

@@ -23,6 +23,7 @@ struct surveyed_tables {
     publication_facts publication;
     known_tables listed;      // when, by which filter, what was added; its tables are empty
     std::uint64_t state = 0;  // of state_of()
+    definition_stamp stamp;
     std::vector<finding> findings;
     server_facts server;
     std::string user;
