@@ -8,6 +8,7 @@
 #include "base/text/glob.hpp"
 #include "connect/kafka/offsets.hpp"
 #include "connect/kafka/producer.hpp"
+#include "connect/kafka/topic_hint.hpp"
 #include "connect/pipeline/topic_pattern.hpp"
 
 namespace weir::cli {
@@ -111,7 +112,8 @@ text_result<void> topic_reader::find_topics() {
             if (one && one->error_code == connect::kafka::topic_denied)
                 return std::unexpected(
                     fmt::format("access is denied; the user needs Read on the topic {}", name));
-            return std::unexpected(missing_topic_text(name, plan_.cluster));
+            return std::unexpected(missing_topic_text(name, plan_.cluster) +
+                                   connect::kafka::topic_hint(name, *all));
         }
     }
     for (const auto& each : *all) {

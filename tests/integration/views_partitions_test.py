@@ -135,6 +135,15 @@ def switch_to_the_topic_of_the_parent(views):
 
 
 @full_scenario
+def name_that_lacks_the_prefix(views):
+    views.source("create table items (id int primary key)")
+    views.capture["topic"] = "shop.{schema}.{table}"
+    count = views.add("count", "", "select count(*) as n from public.items")
+    views.run()
+    views.blocked(count, r"did you mean shop\.public\.items\?.*\{schema\}\.\{table\}")
+
+
+@full_scenario
 def partition_that_is_not_captured(views):
     views.source(TABLES)
     sums = views.add("sums", "month", SUMS)

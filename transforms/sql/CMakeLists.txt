@@ -24,5 +24,5 @@ weir_library(weir_sql values/decimal.cpp values/decimal_math.cpp aggregate.cpp
        binding/named_arguments.cpp syntax/parse_tree.cpp binding/result_binding.cpp
        binding/select_binding.cpp syntax/select_reader.cpp binding/set_function.cpp
        syntax/stack_room.cpp syntax/tokens.cpp syntax/call_reader.cpp binding/group_binder.cpp
-       syntax/tree_text.cpp syntax/aliases.cpp syntax/row_comparison.cpp
+       syntax/tree_text.cpp syntax/aliases.cpp syntax/added_aliases.cpp syntax/row_comparison.cpp
   LINK weir_base weir_column_types weir_converters ${PG_QUERY_LIBRARY} weir_regex OpenSSL::Crypto)

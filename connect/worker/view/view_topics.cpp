@@ -7,6 +7,7 @@
 #include "base/log.hpp"
 #include "base/text/glob.hpp"
 #include "base/time/clock.hpp"
+#include "connect/kafka/topic_hint.hpp"
 #include "connect/worker/core/lost_input.hpp"
 #include "connect/worker/topics/topic_ids.hpp"
 #include "connect/worker/transform/view_state.hpp"
@@ -166,6 +167,7 @@ std::expected<std::string, run_end> view_topics::assign() {
     const auto topics = cluster_.list_topics();
     if (!topics) return unanswered;
     auto facts = inputs_in(*topics, missing_);
+    hint_ = kafka::topic_hint(missing_.substr(0, missing_.find(',')), *topics);
     const bool needs_starts = !setup_.component->from_beginning && !setup_.history->first_ends;
     if (missing_.empty() || needs_starts) {
         if (!add_ids_and_offsets(facts) || !add_starts(facts)) return unanswered;
@@ -206,6 +208,7 @@ std::expected<std::string, run_end> view_topics::assign(fact_list facts) {
 }
 
 std::string view_topics::advice() const {
+    if (!missing_.empty() && !hint_.empty()) return hint_;
     const auto names = ", " + missing_ + ',';
     for (const auto& each : setup_.component->input_sources) {
         if (!each.is_capture || !names.contains(' ' + each.topic + ',')) continue;

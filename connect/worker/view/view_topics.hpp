@@ -49,6 +49,7 @@ class view_topics {
     data::stateful_transform& transform_;
     cut_input& cluster_;
     std::string missing_;  // at the last assign()
+    std::string hint_;     // about the first of them
     fact_list facts_;
     std::vector<data::input_partition*> partitions_;
     std::int64_t watched_count_ = 0;

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 
+#include "transforms/sql/syntax/added_aliases.hpp"
 #include "transforms/sql/syntax/tree_reader.hpp"
 #include "transforms/sql/values/characters.hpp"
 
@@ -102,6 +103,19 @@ result<std::vector<select_statement>> read_statements(const parsed_text& text) {
     return out;
 }
 
+// The tree's locations are those of the tokens, also if aliases had to be added.
+result<std::string> parse_tree_of(std::span<const token> tokens, std::string rewritten) {
+    for (added_aliases aliases;;) {
+        const library_result<pg_query_parse, pg_query_free_parse_result> parsed(rewritten);
+        if (parsed.of.error == nullptr) return aliases.with_former_locations(parsed.of.parse_tree);
+        auto refusal = refuse_text(rewritten, *parsed.of.error).error();
+        refusal.at = aliases.former_place(refusal.at);
+        if (!refusal.text.ends_with("in FROM must have an alias") ||
+            !aliases.add(tokens, refusal.at, rewritten))
+            return with_hint(std::move(refusal), tokens);
+    }
+}
+
 }  // namespace
 
 result<std::vector<select_statement>> parse(const std::string& text) {
@@ -113,10 +127,9 @@ result<std::vector<select_statement>> parse(const std::string& text) {
     if (const auto fits = check_nesting(*tokens); !fits) return std::unexpected(fits.error());
     auto rewritten = text;
     const auto try_casts = replace_try_casts(*tokens, rewritten);
-    const library_result<pg_query_parse, pg_query_free_parse_result> parsed(rewritten);
-    if (parsed.of.error != nullptr)
-        return with_hint(refuse_text(text, *parsed.of.error).error(), *tokens);
-    const auto parts = parse_in_parts(parsed.of.parse_tree);
+    const auto tree = parse_tree_of(*tokens, std::move(rewritten));
+    if (!tree) return std::unexpected(tree.error());
+    const auto parts = parse_in_parts(*tree);
     return read_statements({text, *tokens, try_casts, parts});
 }
 

@@ -109,6 +109,9 @@ TEST(subqueries_in_from, give_names_to_values) {
         SELECT id, x, s.labels.a, _offset FROM (SELECT *, 1 AS x FROM t) s ==> 7 1 x 0;
         SELECT id FROM (SELECT *, 1 AS id FROM t) s ==> 1;
         SELECT a, id FROM (SELECT *, labels.* FROM t) s ==> x 7;
+        SELECT a, b, id FROM t, (SELECT * FROM (SELECT 1 a)), LATERAL (SELECT id + 1 b) ==> 1 8 7;
+        SELECT column1 FROM t, (VALUES ('location":5'))WHERE id = 7 ==> location":5;
+        SELECT a FROM t, (SELECT 'é' a), (SELECT 2) WHERE nope(a) ==> [nop] function does not exist;
         SELECT k, v FROM t, LATERAL (VALUES ('a', id), ('b', 1.5)) x(k, v) ==> a 7, b 1.5;
         SELECT a = b FROM (SELECT u AS a, u AS b FROM (SELECT gen_random_uuid() u FROM t) x) y
             ==> true;
