@@ -482,8 +482,10 @@ typedef enum weir_form {
     /* Parsed JSON with the types of its row: see connect/data/FORMAT.md. */
     WEIR_FORM_ROWS = 3,
     /* These two are bytes, or null. A string is its own text. Any other value is written: */
-    WEIR_FORM_TEXT = 4, /* as by Java's toString(), such as Struct{id=7} */
-    WEIR_FORM_PLAIN = 5 /* as JSON */
+    WEIR_FORM_TEXT = 4,  /* as by Java's toString(), such as Struct{id=7} */
+    WEIR_FORM_PLAIN = 5, /* as JSON */
+    /* As WEIR_FORM_JSON, but a decimal is in base64, as Connect's JsonConverter writes it. */
+    WEIR_FORM_CONNECT_JSON = 6
 } weir_form;
 
 typedef struct weir_sink_wish {
@@ -634,7 +636,10 @@ typedef enum weir_trait {
     WEIR_KEEPS_TABLES = 2,
     /* Its options that name files have a flag for that. Otherwise the host takes any value that
      * looks like a path for a file, if REST has created the connector. */
-    WEIR_DECLARES_FILES = 4
+    WEIR_DECLARES_FILES = 4,
+    /* The part of WEIR_KEEPS_TABLES that needs no database: the host reads table, primary.key.mode
+     * and primary.key.fields, and reports edits after which the tables differ from their source. */
+    WEIR_KEEPS_ROWS = 8
 } weir_trait;
 
 /* Something on a server that only one component may use, such as a replication slot. The server is

@@ -104,8 +104,7 @@ constexpr key_rule iceberg_family[] = {
     choose("iceberg.tables.evolve-schema-enabled", "schema.evolution", "true=basic|false=none")
         .by_default("false"),
     ignore("iceberg.tables.schema-force-optional", "new columns are optional").unless("*"),
-    ignore("iceberg.tables.replace-null-with-default",
-           "use value.converter.replace.null.with.default"),
+    ignore("iceberg.tables.replace-null-with-default", "the sink writes null as null"),
     ignore("iceberg.tables.write-props.*", "the sink writes Parquet with its own settings"),
 
     // Commits.

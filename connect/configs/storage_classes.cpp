@@ -55,7 +55,10 @@ constexpr key_rule confluent_s3[] = {
     choose("behavior.on.null.values", "tombstone", "fail=fail|ignore=skip").by_default("fail"),
     refuse("store.kafka.keys|store.kafka.headers", "use weir.fields, or _key in weir.schema")
         .unless("false"),
-    refuse("json.decimal.format", "decimals are written in base64").unless("base64"),
+    choose("json.decimal.format", "json.decimals", "base64=base64|numeric=number")
+        .by_default("base64")
+        .when("format.class=*jsonformat"),
+    ignore("s3.compression.level", "the sink uses the codec's default level").unless("-1"),
     refuse("s3.schema.partition.affix.type", "use a topic for each schema").unless("none"),
     refuse("partition.field.name", "objects are named by topic, partition, offset and time")
         .when("partitioner.class=*fieldpartitioner"),
@@ -114,6 +117,7 @@ constexpr key_rule aiven_s3[] = {
     copy("format.output.fields", "fields").by_default("value").when("format.output.envelope=true"),
     refuse("format.output.fields", "without the envelope, only the value is written")
         .unless("value"),
+    fix("json.decimals", "base64").when("format.output.type=json|jsonl"),
     fix("final_delimiter", "false").when("format.output.type=csv|jsonl"),
     choose("file.compression.type", "compression", "none=none|gzip=gzip|zstd=zstd|snappy=snappy")
         .by_default("gzip"),

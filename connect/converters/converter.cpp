@@ -206,13 +206,14 @@ std::expected<std::unique_ptr<converter>, std::string> make_converter(
                     options.name));
 }
 
-converted<data::value> to_json(const data::value& from, data::arena& memory) {
+converted<data::value> to_json(const data::value& from, data::arena& memory,
+                               bool numeric_decimals) {
     if (data::is_null(from) || from.kind == WEIR_JSON) return from;
     if (from.kind == WEIR_BYTES && from.schema == nullptr && is_mostly_ascii(data::text(from))) {
         const auto text = memory.copy(base::to_valid_utf8(data::text(from)));
         return to_json(data::make_text(WEIR_STRING, text), memory);
     }
-    json_writer writer({.numeric_decimals = true});
+    json_writer writer({.numeric_decimals = numeric_decimals});
     if (auto written = writer.write(from.schema, from); !written)
         return std::unexpected(std::move(written.error()));
     return data::make_text(WEIR_JSON, finished_json(writer.view(), memory));

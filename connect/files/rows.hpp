@@ -26,6 +26,7 @@ struct row_options {
     bool is_java_text = false;         // raw: values as Java prints them, null too
     std::vector<record_field> fields;  // json and raw; empty: the value alone
     bool is_base64 = false;            // raw: the value too
+    bool has_base64_decimals = false;  // json
     bool is_array = false;             // json: one array instead of lines
     bool ends_last_row = true;         // json and raw: false puts the delimiter between rows
 };

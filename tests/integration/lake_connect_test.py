@@ -118,6 +118,27 @@ def names_and_contents(lake):
 
 
 @scenario
+def decimals_in_json(lake):
+    lake.create_topic()
+    field = {"field": "m", "type": "bytes", "name": "org.apache.kafka.connect.data.Decimal",
+             "parameters": {"scale": "2"}}
+    lake.produce(*[json.dumps({"schema": {"type": "struct", "fields": [field]},
+                               "payload": {"m": "BOI="}})] * 3)
+    lake.weir.start()
+    for name, config, wanted in (
+            ("a", confluent(lake, {"topics.dir": "a"}), b'{"m":"BOI="}'),
+            ("b", confluent(lake, {"topics.dir": "b", "json.decimal.format": "NUMERIC"}),
+             b'{"m":12.50}'),
+            ("c", aiven(lake, {"aws.s3.prefix": "c/", "format.output.type": "jsonl",
+                               "file.compression.type": "none"}), b'{"value":{"m":"BOI="}}')):
+        assert put(lake, name, config)[0] == 201
+        key, = lake.until(lambda n=name: [each for each in lake.store.keys()
+                                          if each.startswith(n) and ".weir" not in each], name)
+        found = lake.store.client.get_object(Bucket=lake.store.bucket, Key=key)["Body"].read()
+        assert found.splitlines() == [wanted] * 3, found
+
+
+@scenario
 def refusals(lake):
     start(lake)
     for make, key, value in (

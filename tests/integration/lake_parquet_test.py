@@ -227,6 +227,22 @@ def unwrapped_rows_and_their_deletes(files):
 
 
 @scenario
+def masked_key_column_stays_out_of_deletes(files):
+    files.source("create table u(email text primary key, id int); insert into u values ('b@x', 1)")
+    steps = [{"type": "ExtractNewRecordState", "delete.tombstone.handling.mode": "tombstone"},
+             {"type": "MaskField$Value", "fields": "email", "replacement": "***",
+              "predicate": {"type": "RecordIsTombstone"}, "negate": True}]
+    files.capture(sink={"smt": steps}, more=files.files({
+        "path": "{directory}/out/keyless/{partition}-{offset}.parquet", "tolerance": "all",
+        "smt": steps, "schema": "email text, _op text"}).replace(".lake", ".keyless"))
+    files.rows("shop.public.u", 1)
+    files.source("delete from u; insert into u values ('c@x', 2)")
+    assert [each["email"] for each in files.rows("shop.public.u", 3)] == ["***", None, "***"]
+    assert [each["email"] for each in files.rows("keyless", 2)] == ["***", "***"]
+    assert 'column "email" differs from that member' in files.weir.log()
+
+
+@scenario
 def tombstones_before_typed_rows(files):
     files.logs({})
     files.produce(("1", None))
@@ -393,6 +409,9 @@ def check_explains(files):
             ({"schema": "a numeric"}, 0, 'column "a" is a numeric without a precision'),
             ({"numeric": "decimal(39,2)"}, 2, "must be string, double, or"),
             ({"path": "{partition}-{offset}.parquet.gz"}, 0, "gets JSON Lines"),
+            ({"path": "{partition}-{offset}.jsonl.zstd"}, 0, "is not compressed"),
+            ({"path": "out.jsonl", "unfit": "reject"}, 0, "has no effect; it is for Parquet"),
+            ({"delimiter": ";"}, 0, "has no effect; it is for formats of text"),
             ({"path": "out.parquet"}, 2, "cannot append to a Parquet file"),
             ({"path": "out.jsonl", "schema": "a int"}, 2, "is only for Parquet")):
         found = files.check(files.files(options))

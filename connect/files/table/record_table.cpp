@@ -316,6 +316,22 @@ void record_table::warn_of_record(const weir_record& record, const row_plan& pla
     }
 }
 
+// A step or SQL may have masked a column that the key still has in clear.
+void record_table::note_changed_keys(const weir_record& record, const row_plan& plan) {
+    const auto key = key_object(key_bytes(record), memory_);
+    const auto row = data::row_form(record.value).row();
+    for (const auto& each : plan.entries) {
+        const auto& name = each.plan.to->name;
+        if (each.origin != origin::member ||
+            !state_of(record).key_watch.finds_change(key, row, name, each.plan.from.is))
+            continue;
+        warn("changed key " + name,
+             "column " + base::json::quoted(name) +
+                 " differs from that member of the record's key, so only _key can match a delete "
+                 "with its row, and _key is not masked; change the key in the same way");
+    }
+}
+
 void record_table::plan_columns(const record_shape& shape, const file_columns& columns,
                                 row_plan& plan) {
     value_source row;
@@ -372,10 +388,21 @@ record_table::verdict record_table::append(const weir_record& record, file_colum
     const auto row = shape.has_placeholder ? without_placeholders(form.row()) : form.row();
     if (hides_unchanged(columns.layout)) return verdict::bad;
     if (!std::exchange(plan.is_used, true)) warn_of_record(record, plan);
+    if (shape.kind <= record_kind::row && columns.layout.has(origin::operation) &&
+        state_of(record).key_watch.is_due(shape.schema))
+        note_changed_keys(record, plan);
     // The members of a tombstone's key are a convenience, and may have other types than the row's.
     // Without _op, they would look like an update.
     const bool shows_key = form.is_absent() && columns.layout.has(origin::operation);
-    if (!(shows_key && try_row(key_object(key_bytes(record), memory_))) && !try_row(row))
+    const auto& watch = state_of(record).key_watch;
+    if (shows_key && watch.has_changed() && !columns.layout.has(origin::key)) {
+        reason_ =
+            "the delete would match no row, because the rows' key columns differ from the "
+            "record's key; change the key in the same way, or add \"_key text\" to schema";
+        return verdict::bad;
+    }
+    if (!(shows_key && !watch.has_changed() && try_row(key_object(key_bytes(record), memory_))) &&
+        !try_row(row))
         return verdict::bad;
     ++into.row_count;
     return verdict::added;

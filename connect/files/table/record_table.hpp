@@ -9,6 +9,7 @@
 #include <set>
 
 #include "connect/data/toast_placeholder.hpp"
+#include "connect/files/table/key_watch.hpp"
 #include "connect/files/table/shredder.hpp"
 #include "connect/files/table/table_options.hpp"
 
@@ -54,6 +55,7 @@ class record_table {
         columns_pointer columns;
         const weir_schema* latest_schema = nullptr;
         bool has_complete_row = false;
+        files::key_watch key_watch;
         struct delete_event {
             std::int64_t offset = 0;
             std::string key;
@@ -74,6 +76,7 @@ class record_table {
     bool hides_unchanged(const table_layout& layout);
     void warn_of_names(const table_layout& layout);
     void warn_of_record(const weir_record& record, const row_plan& plan);
+    void note_changed_keys(const weir_record& record, const row_plan& plan);
     void warn(const std::string& subject, std::string text);
 
     table_options options_;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 #include <limits>
 
 #include "base/json/escape.hpp"
@@ -123,7 +124,38 @@ std::optional<moment> moment_of_text(std::string_view text, bool is_date) {
     return moment{.us = int128{read->days} * day_us + time_us, .is_rounded = is_cut && !is_date};
 }
 
+// Without the sign, the point, the exponent, and zeros at both ends.
+std::string significant_digits(std::string_view number) {
+    std::string out(number.substr(0, number.find_first_of("eE")));
+    std::erase_if(out, [](char each) { return !base::is_digit(each); });
+    out.erase(out.find_last_not_of('0') + 1);
+    return out.erase(0, out.find_first_not_of('0'));
+}
+
+template <class Real>
+bool survives_as(std::string_view number) {
+    std::array<char, 40> room{};
+    const auto written =
+        std::to_chars(room.data(), room.data() + room.size(),
+                      base::parse_number<Real>(number).value_or(0), std::chars_format::scientific);
+    return significant_digits({room.data(), written.ptr}) == significant_digits(number);
+}
+
 }  // namespace
+
+bool value_converter::loses_digits(const weir_value& value, const value_source& from,
+                                   const column& to) {
+    why_ = "is too precise for a key of that type";
+    if (to.kind == column_kind::date)
+        return is_one_of(from.is, "PQRz") ||
+               (value.kind == WEIR_STRING && !is_one_of(from.is, "d") &&
+                data::text(value).contains(':'));
+    if (to.kind != column_kind::float32 && to.kind != column_kind::float64) return false;
+    const bool is_double = to.kind == column_kind::float64;
+    if (is_one_of(from.is, is_double ? "fg" : "f")) return false;
+    const auto number = number_text(value, from).value_or("");
+    return !(is_double ? survives_as<double>(number) : survives_as<float>(number));
+}
 
 value_fit value_converter::append(const weir_value& value, const value_source& from,
                                   const column& to, std::string& out) {

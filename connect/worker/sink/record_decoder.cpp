@@ -86,6 +86,12 @@ data::stream_input input_of(const pipeline::converter_config& converter) {
 void record_decoder::set_forms(const weir_sink_wish& wish) {
     key_.form = wish.key_form;
     value_.form = wish.value_form;
+    if (value_.form == WEIR_FORM_ROWS && value_.config.replace_null_with_default == true &&
+        setup_.component->smt.empty())
+        base::log_warn(
+            "{}: value.converter.replace.null.with.default has no effect, because this sink writes "
+            "null as null",
+            task_name(setup_));
     // A plugin of an earlier release, which has no reset hook, does not expect the empty record.
     announces_reloads_ = key_.form == WEIR_FORM_ROWS && value_.form == WEIR_FORM_ROWS &&
                          setup_.connector != nullptr &&
@@ -162,6 +168,7 @@ record_decoder::value_result record_decoder::formed(const weir_value& from, part
     if (of.form == WEIR_FORM_JSON && of.may_be_avro && from.kind == WEIR_STRUCT)
         return data::make_text(WEIR_JSON, converters::plain_text_of(from, json_, memory_));
     if (of.form == WEIR_FORM_JSON) return converters::to_json(from, memory_);
+    if (of.form == WEIR_FORM_CONNECT_JSON) return converters::to_json(from, memory_, false);
     if (of.form == WEIR_FORM_TEXT) return converters::to_java_text(from, memory_);
     if (of.form != WEIR_FORM_PLAIN && !needs_bytes(of.form)) return from;
     if (of.form == WEIR_FORM_ROWS && of.may_be_avro && from.kind == WEIR_STRUCT) return from;

@@ -64,8 +64,9 @@ struct file_sink::slot {
 struct file_sink::partition {
     std::string topic;
     std::int32_t number = 0;
-    std::int64_t taken = -1;                 // the next offset after what was taken
-    std::uint32_t topic_id = 0;              // 0: unknown
+    std::int64_t taken = -1;     // the next offset after what was taken
+    std::uint32_t topic_id = 0;  // 0: unknown
+    bool has_skipped = false;
     bool has_begun = false;                  // a record was there
     std::unique_ptr<partition_store> files;  // with {offset}
     std::unordered_map<std::string, std::unique_ptr<slot>> slots;
@@ -297,6 +298,16 @@ result<> file_sink::begin_reading(partition& of, std::int64_t offset) {
     return of.files->forget();
 }
 
+// That is usual after a crash. But the sink cannot tell it from a reset of its group meanwhile.
+void file_sink::note_skipped(partition& of, std::int64_t offset) {
+    ++figures_.skipped_records;
+    if (std::exchange(of.has_skipped, true)) return;
+    host_.warn(
+        of.topic + "-" + std::to_string(of.number) + ": from offset " + std::to_string(offset) +
+        ", skipping the records that finished files had before a crash. If you have reset the "
+        "group or restored a backup since, run `weir reset` for this sink to write them");
+}
+
 // Offsets that go back while a partition is read are those of another topic of this name.
 result<> file_sink::read_anew(const weir_record& record) {
     const auto& of = *at_.input;
@@ -483,7 +494,7 @@ result<> file_sink::take(const weir_record& record, weir_result& answer) {
     const auto is_written =
         of.files && record.offset < of.files->written_below() ? true : is_finished_already(record);
     if (!is_written) return std::unexpected(is_written.error());
-    if (*is_written) ++figures_.skipped_records;
+    if (*is_written) note_skipped(of, record.offset);
     // Parquet has to see a delete to recognize its tombstone.
     const bool has_no_row = (parquet_ && parquet_->table.skips(record)) || *is_written;
     if (!has_no_row && !takes_no_row(record, answer)) return append(record, answer);

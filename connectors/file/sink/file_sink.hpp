@@ -70,6 +70,7 @@ class file_sink final : public sdk::sink {
         std::string topic;
     };
 
+    void note_skipped(partition& of, std::int64_t offset);
     partition* find(std::string_view topic, std::int32_t number);
     std::unique_ptr<partition> make_partition(const weir_partition& given);
     result<> open_store(partition& of, std::int64_t start);

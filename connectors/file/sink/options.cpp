@@ -37,6 +37,7 @@ void read_rows(const sdk::settings& from, row_options& rows, std::vector<finding
     rows.format = format_of(format, from.text("path"));
     rows.is_java_text = format == "text";
     rows.is_base64 = format == "base64";
+    rows.has_base64_decimals = from.text("json.decimals") == "base64";
     rows.is_array = format == "json_array";
     rows.ends_last_row = !from.has("final_delimiter") || from.boolean("final_delimiter");
     rows.delimiter = from.text("delimiter");
@@ -103,10 +104,14 @@ void read_store(const sdk::settings& from, sink_options& into, std::vector<findi
 
 // Settings that are only for another format or destination.
 void check_extension(std::string_view path, sink_options& options) {
+    for (const std::string_view ending : {".gzip", ".zstd", ".snappy", ".bz2", ".xz", ".lz4"}) {
+        if (path.ends_with(ending) && options.packing == compression::none)
+            options.doubts.emplace_back("path", "is not compressed; end it with .gz or .zst");
+    }
     for (const std::string_view ending : {".gz", ".zst", ".snappy"}) {
         if (path.ends_with(ending)) path.remove_suffix(ending.size());
     }
-    if (path.ends_with(".parquet"))
+    if (path.ends_with(".parquet") || path.ends_with(".PARQUET"))
         options.doubts.emplace_back("path", "gets JSON Lines; for Parquet, end it with .parquet");
     if (path.ends_with(".avro") || path.ends_with(".orc"))
         options.doubts.emplace_back("path", "gets JSON Lines; the sink writes no Avro or ORC");
@@ -119,6 +124,19 @@ void check_unused(const sdk::settings& from, sink_options& options, std::vector<
         wrong.emplace_back("compression", "snappy is only for Parquet");
     if (!options.table && from.text("format") == "auto")
         check_extension(from.text("path"), options);
+    const auto doubt_unless = [&](bool applies, const char* formats,
+                                  std::initializer_list<const char*> names) {
+        for (const auto* each : names) {
+            if (!applies && from.has(each))
+                options.doubts.emplace_back(each,
+                                            std::string("has no effect; it is for ") + formats);
+        }
+    };
+    const bool is_parquet = options.table.has_value();
+    doubt_unless(is_parquet, "Parquet", {"unfit", "numeric"});
+    doubt_unless(!is_parquet, "formats of text",
+                 {"delimiter", "final_delimiter", "csv.separator", "csv.header"});
+    doubt_unless(!is_parquet && options.rows.format == row_format::json, "JSON", {"json.decimals"});
     for (const auto& each : s3::option_table) {
         if (from.text("path").starts_with(s3::scheme) || each.initial.data() != nullptr) continue;
         if (from.has(each.name))

@@ -21,7 +21,7 @@ using namespace connect::files;
 enum class compression : std::uint8_t { none, gzip, zstd, snappy };
 enum class tombstone_rule : std::uint8_t { write, skip, fail };
 
-inline constexpr std::array<sdk::option, 23> own_option_table = {{
+inline constexpr std::array<sdk::option, 24> own_option_table = {{
     {.name = "path",
      .required = true,
      .text = "Path of the output files, or s3://BUCKET/KEY; may contain {topic}, {partition}, "
@@ -65,6 +65,10 @@ inline constexpr std::array<sdk::option, 23> own_option_table = {{
      .initial = "write",
      .valid = "write|skip|fail",
      .text = "What to do with a record whose value is null; fail treats it as a bad record."},
+    {.name = "json.decimals",
+     .initial = "number",
+     .valid = "number|base64",
+     .text = "How JSON gets the decimals of a Connect or Avro schema; Connect's sinks use base64."},
     {.name = "final_delimiter",
      .type = WEIR_OPTION_BOOLEAN,
      .initial = "true",

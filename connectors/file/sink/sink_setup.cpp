@@ -11,10 +11,11 @@ void set_forms(const sink_options& options, weir_sink_wish& wish) {
     const auto& rows = options.rows;
     const bool has_json_key =
         rows.format == row_format::json && std::ranges::count(rows.fields, record_field::key) > 0;
-    wish.key_form = has_json_key && !options.table ? WEIR_FORM_JSON : WEIR_FORM_BYTES;
+    const auto json = rows.has_base64_decimals ? WEIR_FORM_CONNECT_JSON : WEIR_FORM_JSON;
+    wish.key_form = has_json_key && !options.table ? json : WEIR_FORM_BYTES;
     wish.value_form = options.table                     ? WEIR_FORM_ROWS
                       : rows.is_java_text               ? WEIR_FORM_TEXT
-                      : rows.format == row_format::json ? WEIR_FORM_JSON
+                      : rows.format == row_format::json ? json
                       : rows.format == row_format::raw  ? WEIR_FORM_BYTES
                                                         : WEIR_FORM_TYPED;
 }
