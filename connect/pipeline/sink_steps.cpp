@@ -127,7 +127,7 @@ bool applies_deletes(const component& sink) {
 }
 
 bool deletes_by_key(const component& sink) {
-    if (!sink.traits.keeps_tables || !applies_deletes(sink)) return false;
+    if (!sink.traits.keeps_rows || !applies_deletes(sink)) return false;
     const auto keys = sink.settings.text("primary.key.mode");
     const auto inserts = sink.settings.text("insert.mode");
     if (inserts == "insert" || keys == "none" || keys == "kafka") return false;
@@ -142,7 +142,7 @@ bool has_field_masks(const component& sink) {
 
 bool writes_input_key(const component& sink, bool is_of_view) {
     const auto sets_key = [](const auto& step) { return step.type.ends_with("ValueToKey"); };
-    if (!sink.traits.keeps_tables || !list_of(sink, "primary.key.fields").empty() ||
+    if (!sink.traits.keeps_rows || !list_of(sink, "primary.key.fields").empty() ||
         std::ranges::any_of(sink.smt, sets_key))
         return false;
     const auto keys = sink.settings.text("primary.key.mode");

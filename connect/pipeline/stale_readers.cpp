@@ -93,7 +93,7 @@ bool may_write(const component& writer, const std::string& topic, bool counts_an
 }
 
 bool keeps_rows(const component& reader) {
-    return reader.is_stateful || reader.traits.keeps_tables;
+    return reader.is_stateful || reader.traits.keeps_rows;
 }
 
 // True if no component names this topic as its output, so `AS _topic` may write it.

@@ -13,7 +13,7 @@ connector_traits assumed_traits(std::string_view type, bool is_source) {
         return {.declares_files = type == "file" || type == "http" || type == "prometheus" ||
                                   type == "generator"};
     }
-    if (!is_source) return {.keeps_tables = true, .declares_files = true};
+    if (!is_source) return {.keeps_tables = true, .keeps_rows = true, .declares_files = true};
     return {.captures_database = true,
             .declares_files = true,
             .topic_option = "topic",
@@ -36,6 +36,7 @@ connector_traits traits_of(const weir_connector& table) {
     connector_traits out = {
         .captures_database = is_source && (table.traits & WEIR_CAPTURES_DATABASE) != 0,
         .keeps_tables = !is_source && (table.traits & WEIR_KEEPS_TABLES) != 0,
+        .keeps_rows = !is_source && (table.traits & (WEIR_KEEPS_TABLES | WEIR_KEEPS_ROWS)) != 0,
         .declares_files = (table.traits & WEIR_DECLARES_FILES) != 0,
         .topic_option = view(table.topic_option)};
     if (const auto* held = table.resource) {

@@ -26,6 +26,7 @@ struct held_resource {
 struct connector_traits {
     bool captures_database = false;
     bool keeps_tables = false;
+    bool keeps_rows = false;  // also with keeps_tables
     bool declares_files = false;
     std::string_view topic_option = {};
     held_resource resource = {};

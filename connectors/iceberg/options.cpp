@@ -226,6 +226,23 @@ void check_choices(const sink_options& of, const web::report_function& report) {
                "cannot remove a member from _value; remove that column from schema");
 }
 
+void warn_of_unused(const sdk::settings& given, sink_options& of) {
+    for (const auto& [key, text] : of.properties) {
+        for (const auto* prefix : {"write.parquet.", "write.metadata.metrics.", "history.expire.",
+                                   "write.format.", "write.target-file-size"}) {
+            if (key.starts_with(prefix))
+                of.warnings.emplace_back(
+                    "properties",
+                    key + " is stored for other engines; the sink does not follow it");
+        }
+    }
+    if (of.catalog || object_at(of.warehouse + '/')) return;
+    for (const auto& each : s3::option_table) {
+        if (each.initial.data() == nullptr && given.has(each.name))
+            of.warnings.emplace_back(each.name, "has no effect, because warehouse is not in s3://");
+    }
+}
+
 }  // namespace
 
 std::span<const sdk::option> option_table() {
@@ -316,6 +333,7 @@ sink_options read_options(const sdk::settings& given) {
     read_column_options(given, out.columns, out.errors, out.warnings);
     check_table(out, report);
     check_choices(out, report);
+    warn_of_unused(given, out);
     if (given.task_count() > 1)
         report("tasks", "must be 1, because one task commits all tables together");
     return out;

@@ -123,6 +123,13 @@ void report_edit(const sink_options& before, const sink_options& now, const sdk:
         change.report(WEIR_EFFECT_LOAD,
                       "a table is rewritten if a column gets another type, and a new column is "
                       "null in its existing rows");
+    if (before.properties != now.properties)
+        change.report(WEIR_EFFECT_LEFTOVER, "existing tables keep their properties",
+                      "set them in the catalog");
+    if (before.deletes != now.deletes)
+        change.report(
+            WEIR_EFFECT_LEFTOVER,
+            "existing delete files remain until their data files are rewritten or merged");
     if (before.deletes != delete_mode::vector && now.deletes == delete_mode::vector)
         change.report(
             WEIR_EFFECT_LEFTOVER,

@@ -125,7 +125,7 @@ void forecast_reader(const component_edit& edit, component_plan& into) {
     const auto unread = now.from_beginning ? size->unread : 0;
     const bool has_other_group = before != nullptr && before->group != now.group && !edit.is_reset;
     // A sink that keeps tables has its offsets in the destination, whatever the group is.
-    const bool decides_itself = has_other_group && now.traits.keeps_tables;
+    const bool decides_itself = has_other_group && now.traits.keeps_rows;
     if (has_other_group && !decides_itself && size->has_offsets) {
         into.add({effect_kind::load,
                   fmt::format("it continues at the offsets that the group {} already has, so it "

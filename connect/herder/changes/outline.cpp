@@ -141,7 +141,7 @@ void add_unchanged_data(const component& before, const component& now, component
         into.add({effect_kind::loss, "records that it has skipped for their size stay missing",
                   now.traits.captures_database ? "to write those rows, run `weir snapshot`" : ""});
     }
-    if (now.traits.keeps_tables) add_sink_steps(before, now, into);
+    if (now.traits.keeps_rows) add_sink_steps(before, now, into);
     if (now.traits.captures_database) add_capture_steps(before, now, into);
     if (!before.from_beginning && now.from_beginning && !now.is_stateful) {
         into.add({effect_kind::leftover,

@@ -14,6 +14,7 @@ offset_note offset_note::parse(std::string_view metadata) {
         if (word == "rerouted") out.is_rerouted = true;
         if (word == "no_tombstone") out.lacks_tombstone = true;
         if (word.starts_with("decoding=")) out.decoding = static_cast<std::uint32_t>(number);
+        if (word.starts_with("ahead=")) out.ahead = number;
         if (word.starts_with("read=")) out.read_at_ms = number;
         if (word.starts_with("filters=")) out.filters = static_cast<std::uint32_t>(number);
         if (word.starts_with("route=")) out.route = static_cast<std::uint32_t>(number);
@@ -26,6 +27,7 @@ std::string offset_note::text() const {
     if (filters != 0) out += " filters=" + std::to_string(filters);
     if (route != 0) out += " route=" + std::to_string(route);
     if (decoding != 0) out += " decoding=" + std::to_string(decoding);
+    if (ahead != 0) out += " ahead=" + std::to_string(ahead);
     if (lacks_tombstone) out += " no_tombstone";
     return is_rerouted ? out + " rerouted" : out;
 }

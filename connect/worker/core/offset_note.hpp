@@ -20,6 +20,8 @@ struct offset_note {
     // Identifies the options with which it has skipped a bad record; 0: it has skipped none.
     std::uint32_t decoding = 0;
     bool lacks_tombstone = false;  // of a delete event that its steps have dropped
+    // The destination's offset when that was beyond the partition's end; otherwise 0.
+    std::int64_t ahead = 0;
 
     static offset_note parse(std::string_view metadata);
     // With a space before each word.

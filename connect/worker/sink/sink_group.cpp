@@ -100,6 +100,7 @@ std::expected<bool, run_end> sink_group::open(std::span<const weir_partition> st
     if (!committed && committed.error().code == kafka::group_denied) return false;
     if (!committed) return std::unexpected(may_heal(offsets_problem(setup_, committed.error())));
     if (std::ranges::any_of(*committed, is_foreign) && has_members()) return false;
+    if (auto fits = check_ends(stored, *committed); !fits) return std::unexpected(fits.error());
     // An earlier release and Connect leave unmarked offsets too, which may lag after a crash.
     const bool is_certain = !setup_.origin.began_earlier && setup_.component->start_offsets.empty();
     offset_list moved;
@@ -108,7 +109,10 @@ std::expected<bool, run_end> sink_group::open(std::span<const weir_partition> st
         if (!is_stored(stored[index])) continue;
         auto group = (*committed)[index];
         const auto name = partition_name_of(stored[index]);
-        const auto note = core::offset_note::parse(group.metadata);
+        auto note = core::offset_note::parse(group.metadata);
+        note.ahead = 0;
+        // The destination was rolled back, so it lacks records of an unknown age.
+        if (!is_foreign(group) && group.offset > stored[index].offset) note.read_at_ms = 1;
         clocks_[name] = core::reading_clock(note);
         if (note.may_lack_deletes) report_missed_deletes(name);
         report_edits(name);
@@ -138,6 +142,40 @@ std::expected<bool, run_end> sink_group::open(std::span<const weir_partition> st
                                      : input_.consumer().commit(marked, group_timeout);
     if (!done) return std::unexpected(may_heal("cannot commit offsets: " + done.error().text));
     return !moved.empty();
+}
+
+// A partition that has lost records, as after a restore, gives their offsets to new ones. The group
+// remembers that, because a later run may find the partition long enough again.
+read_result sink_group::check_ends(std::span<const weir_partition> stored,
+                                   const offset_list& committed) {
+    std::vector<kafka::assignment> names;
+    for (const auto& each : committed)
+        names.push_back({each.topic, each.partition});
+    const auto ends = input_.query(names, cut_input::bound::high);
+    if (!ends) return std::unexpected(may_heal("cannot read the end offsets of the input topics"));
+    offset_list marked;
+    for (std::size_t index = 0; index < stored.size(); ++index) {
+        auto group = committed[index];
+        auto note = core::offset_note::parse(group.metadata);
+        const auto offset = stored[index].offset;
+        if (offset <= 0 || is_foreign(group)) continue;
+        if (offset > core::offset_in(*ends, partition_name_of(stored[index]))) {
+            note.ahead = offset;
+            group.offset = std::max<std::int64_t>(group.offset, 0);
+            auto mark = core::read_mark(group.metadata, group.offset);
+            mark.has_origin |= !setup_.origin.began_earlier;
+            group.metadata = core::write_mark(mark) + note.text();
+            marked.push_back(std::move(group));
+        } else if (note.ahead == offset) {
+            return std::unexpected(cannot_heal(fmt::format(
+                "{}-{} had lost records below the sink's stored offset {}, and other records have "
+                "those offsets now; run `weir reset {}`, or change the sink's offsets",
+                group.topic, group.partition, offset, setup_.component->name)));
+        }
+    }
+    // The input reports these partitions.
+    if (!marked.empty()) (void)input_.consumer().commit(marked, group_timeout);
+    return {};
 }
 
 read_result sink_group::move_destination(const offset_list& moved) {

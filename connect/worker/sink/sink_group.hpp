@@ -49,6 +49,7 @@ class sink_group {
 
     kafka::client_result<offset_list> read(std::span<const weir_partition> partitions);
     bool has_members() const;
+    read_result check_ends(std::span<const weir_partition> stored, const offset_list& committed);
     read_result move_destination(const offset_list& moved);
     std::int64_t delete_retention_ms(const std::string& topic);
     bool has_missed_deletes(const weir_partition& stored, std::int64_t retention_ms_min = 0);
@@ -61,7 +62,7 @@ class sink_group {
     const task_setup& setup_;
     cut_input& input_;
     group_offsets_reader reader_;
-    bool follows_edits_ = setup_.component->traits.keeps_tables;
+    bool follows_edits_ = setup_.component->traits.keeps_rows;
     bool only_updates_ = setup_.component->settings.text("insert.mode") == "update";
     bool is_captured_ = !setup_.component->captured_by.empty();
     bool needs_tombstones_;     // its steps drop delete events

@@ -242,6 +242,22 @@ table_schema with_partition_sources(table_schema earlier, const table_format& fo
     return earlier;
 }
 
+result<> check_partition_names(const table_format& format) {
+    for (const auto& [number, spec] : format.specs) {
+        for (const auto& each : spec.fields) {
+            const auto position = format.schema.position_of(each.name);
+            if (!position || (each.name == partition_name(each, each.name) &&
+                              format.schema.columns[*position].id == each.source_id))
+                continue;
+            return refuse("the new or changed column " + each.name +
+                          " has the name of a partition field, which Iceberg does not allow. "
+                          "Remove that field from partition_by and drop the table, which is then "
+                          "loaded again; or add the column to field.exclude.list");
+        }
+    }
+    return {};
+}
+
 result<> set_partitioning(table_format& format, std::vector<partition_field> fields) {
     auto last_id = format.last_partition_id;
     for (auto& each : fields) {

@@ -58,4 +58,8 @@ table_schema with_partition_sources(table_schema earlier, const table_format& fo
 // fit.
 result<> set_partitioning(table_format& format, std::vector<partition_field> fields);
 
+// Java's reader rejects a table in which a partition field of any spec has the name of a column,
+// unless it is that column's identity.
+[[nodiscard]] result<> check_partition_names(const table_format& format);
+
 }  // namespace weir::connectors::iceberg

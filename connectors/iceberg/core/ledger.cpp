@@ -105,10 +105,12 @@ std::vector<table_name> read_names(const json& array) {
 }
 
 property_map ledger_summary(const table_ledger& ledger, const std::string& run) {
-    return {{sink_property, ledger.sink},
-            {run_property, run},
-            {state_property, ledger.is_loading ? "loading" : "streaming"},
-            {offsets_property, offsets_json(ledger.offsets).dump()}};
+    property_map out = {{sink_property, ledger.sink},
+                        {run_property, run},
+                        {state_property, ledger.is_loading ? "loading" : "streaming"},
+                        {offsets_property, offsets_json(ledger.offsets).dump()}};
+    if (!ledger.problem.empty()) out[problem_property] = ledger.problem;
+    return out;
 }
 
 property_map ledger_properties(const table_ledger& ledger, const std::string& run,
@@ -116,7 +118,6 @@ property_map ledger_properties(const table_ledger& ledger, const std::string& ru
     auto out = ledger_summary(ledger, run);
     out[head_property] = std::to_string(head);
     out[definition_property] = definition_json(ledger).dump();
-    if (!ledger.problem.empty()) out[problem_property] = ledger.problem;
     return out;
 }
 
@@ -144,6 +145,7 @@ result<found_ledger> read_ledger(const table_metadata& table) {
         if (property_of(each->summary, sink_property) == out.ledger.sink) {
             progress = &each->summary;
             out.schema_id = each->schema_id;
+            out.ledger.problem = property_of(each->summary, problem_property);
             break;
         }
         out.has_foreign_changes |= !is_replace(*each);

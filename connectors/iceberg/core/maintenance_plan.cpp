@@ -86,9 +86,17 @@ std::vector<std::int64_t> expired_snapshots(const table_metadata& table, const e
     std::map<std::int64_t, std::int64_t> ended_ms;
     for (const auto* each : table.ancestors())
         ended_ms[each->parent] = each->timestamp_ms;
+    // The history of a branch is left to the engine that writes it.
+    auto kept = table.other_refs;
+    for (const auto id : table.other_refs) {
+        const auto* each = table.find(id);
+        while (each != nullptr && !each->summary.contains(run_property) &&
+               kept.insert(each->parent).second)
+            each = table.find(each->parent);
+    }
     std::vector<const snapshot*> candidates;
     for (const auto& [id, each] : table.snapshots) {
-        if (id != table.current && !table.other_refs.contains(id)) candidates.push_back(&each);
+        if (id != table.current && !kept.contains(id)) candidates.push_back(&each);
     }
     std::ranges::sort(candidates, {}, &snapshot::sequence);
     // Some more than needed, so that not every commit is followed by an expiry.

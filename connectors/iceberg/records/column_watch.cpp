@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "connect/cdc/field_list.hpp"
 #include "connect/data/row_form.hpp"
 #include "connect/files/table/record_values.hpp"
 
@@ -56,6 +57,37 @@ void watch_columns(run_context& context, table& target, const std::vector<column
                                   " is null in older rows, also if it has a default in the source" +
                                   remedy);
     }
+}
+
+result<> check_exclusions(run_context& context, const wanted_table& wanted,
+                          const std::string& topic, bool is_first_row) {
+    const auto& entries = context.options.excluded;
+    if (entries.empty()) return {};
+    connect::cdc::exclusion_check row{topic, {}, {}, is_first_row};
+    for (const auto& each : wanted.left_out)
+        row.columns.push_back(each.is.name);
+    for (const auto& each : wanted.columns) {
+        const auto& name = row.written.emplace_back(row.columns.emplace_back(each.is.name));
+        if (context.options.excludes(topic, name)) {
+            context.warn_once("excluded key " + topic + name,
+                              "field.exclude.list has " + name +
+                                  ", but it is in the key of topic " + topic +
+                                  ", so it is written");
+            continue;
+        }
+        // As in TABLE.COLUMN, or with a pattern or the table's name in place of the topic.
+        const auto is_misplaced = [&](const std::string& entry) {
+            const auto end = entry.size() - name.size() - 1;
+            if (!entry.ends_with('.' + name) && !entry.ends_with(':' + name)) return false;
+            const auto place = entry.substr(0, end);
+            return topic.ends_with('.' + place) || connect::cdc::resembles_topic(place, topic);
+        };
+        if (const auto found = std::ranges::find_if(entries, is_misplaced); found != entries.end())
+            return refuse("field.exclude.list has " + *found + ", which does not apply; write " +
+                          topic + ":" + name);
+    }
+    const auto reason = connect::cdc::find_misspelt_exclusion(entries, row);
+    return reason.empty() ? result<>() : refuse(reason);
 }
 
 result<> watch_unwritten(const run_context& context, table& target, const wanted_table& wanted,

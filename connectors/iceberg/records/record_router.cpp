@@ -138,6 +138,11 @@ routed<> record_router::add_tombstone(const weir_record& record, std::size_t ind
     }
     const input in{record, index, *to};
     if (to->target == nullptr || is_applied(in) || to->target->writes().awaits_create) return {};
+    if (!to->target->ledger.is_copy && options_.keys == key_mode::automatic)
+        context_.warn_once("tombstones " + to->name.text(),
+                           "table " + to->name.text() +
+                               " gets no row for a record without a value; to delete rows by such "
+                               "tombstones, set primary.key.mode = \"record_key\"");
     // The key of an event's tombstone is not that of the table.
     const bool is_of_event = to->target->ledger.is_copy && !row_form(record.value).is_of_view();
     if (is_of_event && options_.keys == key_mode::record_value) return {};
@@ -205,6 +210,9 @@ result<> record_router::require(const input& in, wanted_table wanted, bool is_co
             "it has rows that were appended before it became a copy; run `weir reset " +
             options_.name + "`");
     ledger.is_copy |= is_copy;
+    if (auto done = check_exclusions(context_, wanted, in.to.topic, !in.to.has_columns); !done)
+        return done;
+    in.to.has_columns = true;
     if (auto done = watch_unwritten(context_, target, wanted, in.record); !done) return done;
     if (is_copy && !std::exchange(in.to.has_begun, true)) {
         const auto [offset, is_trimmed] = tables_.beginning_of(in.to.input);

@@ -39,6 +39,7 @@ class record_router {
         std::map<std::int32_t, std::int64_t> stored = {};  // the table's offsets when it was found
         std::list<row_mapping> mappings = {};              // the latest first
         std::uint64_t version = 0;                         // of the table, for the mappings
+        bool has_columns = false;                          // in this run
         bool has_begun = false;
         std::string moved_at = {};  // the position of the delete that awaits its create
     };

@@ -155,7 +155,8 @@ std::span<sink_cell> row_mapping::empty_row(data::arena& memory) {
 
 void row_mapping::set(const weir_record& record, const column_plan& plan, const weir_value& value,
                       bool is_key, sink_cell& cell, data::arena& memory) {
-    const auto fit = maker_.make(plan, value, memory, cell);
+    const auto fit = is_key ? maker_.make_key(plan, value, memory, cell)
+                            : maker_.make(plan, value, memory, cell);
     if (fit == value_fit::exact) return;
     const auto subject = "column " + base::json::quoted(plan.to->name) + " (" +
                          type_name(*plan.to) + ") " + std::string(maker_.why());

@@ -46,6 +46,16 @@ value_fit cell_maker::make(const column_plan& plan, const weir_value& value, dat
     return fit;
 }
 
+value_fit cell_maker::make_key(const column_plan& plan, const weir_value& value,
+                               data::arena& memory, sink_cell& out) {
+    const auto fit = make(plan, value, memory, out);
+    if (fit != value_fit::exact || data::is_null(value) ||
+        !converter_.loses_digits(value, plan.from, *plan.to))
+        return fit;
+    why_ = converter_.why();
+    return value_fit::nearest;
+}
+
 value_fit cell_maker::parse(std::string_view text, const column& to, data::arena& memory,
                             sink_cell& out) {
     const value_source source{.is = data::encoding::json_text, .is_exact = true};

@@ -14,6 +14,9 @@ class cell_maker {
     // The plan begins at leaf 0. The cell is null unless the fit is `exact` or `nearest`.
     value_fit make(const column_plan& plan, const weir_value& value, data::arena& memory,
                    sink_cell& out);
+    // The same, but a value that the column cannot tell from others is only `nearest`.
+    value_fit make_key(const column_plan& plan, const weir_value& value, data::arena& memory,
+                       sink_cell& out);
     // The same for a cell of another type, by way of its text. A struct or map does not convert.
     value_fit convert(sink_cell cell, const column& from, const column& to, data::arena& memory,
                       sink_cell& out);

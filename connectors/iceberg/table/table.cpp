@@ -82,7 +82,24 @@ result<> table::load() {
     if (former != metadata_->schemas.end())
         format_.schema = with_partition_sources(*former, format_);
     if (found->has_foreign_changes) note_foreign_change();
+    if (!context_.around.is_read_only) warn_of_options();
     return rows_.set_format(format_, {});
+}
+
+void table::warn_of_options() {
+    const auto& options = context_.options;
+    const auto warn = [this](const std::string& text) {
+        context_.warn_once(name_.text() + text, "table " + name_.text() + text);
+    };
+    if (format_.version >= 3 && options.deletes == delete_mode::position)
+        warn(
+            " has format version 3, so it gets deletion vectors; set deletes = \"vector\" or "
+            "\"rewrite\"");
+    for (const auto& [key, text] : options.properties) {
+        if (key != "format-version" && property_of(metadata_->properties, key) != text)
+            warn(" has another value of " + key +
+                 ", because `properties` applies only to new tables; set it in the catalog");
+    }
 }
 
 result<table_creation> table::creation_for(run_context& context, const table_name& name,
@@ -121,6 +138,9 @@ result<> table::require(const wanted_table& wanted) {
         if (!applied) return std::unexpected(applied.error());
         ledger.partition_by = std::move(*applied);
     }
+    if (auto done = evolved.steps.empty() ? result<>() : check_partition_names(evolved.format);
+        !done)
+        return done;
     return apply(std::move(evolved));
 }
 

@@ -71,6 +71,7 @@ class table {
     result<> write_snapshot(const file_changes& changes, prepared_commit& into);
     result<> accept(const prepared_commit& attempt);
     void note_foreign_change();
+    void warn_of_options();
 
     run_context& context_;
     table_name name_;

@@ -2,10 +2,7 @@
 
 #include <algorithm>
 
-#include "base/text/ascii.hpp"
-#include "base/text/glob.hpp"
-#include "base/text/lists.hpp"
-#include "base/text/nearest_name.hpp"
+#include "connect/cdc/field_list.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -31,48 +28,16 @@ bool names_parent(const table_outline& outline, const std::string& name, const s
            });
 }
 
-// Whether `name` is a pattern of the topic, or has characters that the topic has replaced.
-bool resembles_topic(std::string name, const std::string& topic) {
-    if (base::glob_matches(name, topic)) return true;
-    const auto is_replaced = [](char each) {
-        return !base::is_letter(each) && !base::is_digit(each) && each != '.' && each != '-';
-    };
-    std::ranges::replace_if(name, is_replaced, '_');
-    return name == topic;
-}
-
-// Whether the item's column is a pattern or a list that has this one.
-bool covers_column(const std::string& item, const std::string& column) {
-    const auto is_column = [&](std::string_view each) { return base::trim(each) == column; };
-    return base::glob_matches(item, column) ||
-           std::ranges::any_of(base::split(item, ','), is_column);
-}
-
 }  // namespace
 
 std::string find_misspelt_exclusion(const table_outline& outline, const sink_options& options,
                                     const std::string& topic, bool is_first_row) {
-    for (const auto& text : options.excluded) {
-        const auto item = split_item(text);
-        if ((!item.topic.empty() && item.topic != topic && !resembles_topic(item.topic, topic)) ||
-            outline.find(item.column))
-            continue;
-        for (const auto& each : outline.columns) {
-            const bool is_meant = covers_column(item.column, each.name) ||
-                                  (is_first_row && base::is_misspelling(item.column, each.name));
-            if (is_meant && options.writes(topic, each.name))
-                return std::string("field.exclude.list has ")
-                    .append(text)
-                    .append(", but the column of topic ")
-                    .append(topic)
-                    .append(" is ")
-                    .append(each.name)
-                    .append(
-                        ", which would be written; exclude it too, or limit the item to other "
-                        "topics");
-        }
+    connect::cdc::exclusion_check row{topic, {}, {}, is_first_row};
+    for (const auto& each : outline.columns) {
+        row.columns.push_back(each.name);
+        if (options.writes(topic, each.name)) row.written.push_back(each.name);
     }
-    return {};
+    return connect::cdc::find_misspelt_exclusion(options.excluded, row);
 }
 
 std::string find_misplaced_item(const table_outline& outline, const sink_options& options,
@@ -89,7 +54,7 @@ std::string find_misplaced_item(const table_outline& outline, const sink_options
         const bool names_table = includes && topic.ends_with("." + item.topic) &&
                                  std::ranges::count(options.inputs, item.topic) == 0;
         if (!names_table && !names_parent(outline, item.topic, topic) &&
-            !resembles_topic(item.topic, topic))
+            !connect::cdc::resembles_topic(item.topic, topic))
             continue;
         return std::string(includes ? "field.include.list has " : "field.exclude.list has ")
             .append(text)

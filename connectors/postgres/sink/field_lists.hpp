@@ -6,8 +6,7 @@
 
 namespace weir::connectors::postgres {
 
-// Why the sink must not write a row; empty if it may. A similar name counts only for the topic's
-// first row, because a later column may well resemble an excluded one. A pattern always counts.
+// Why the sink must not write a row; empty if it may. See cdc::exclusion_check.
 std::string find_misspelt_exclusion(const table_outline& outline, const sink_options& options,
                                     const std::string& topic, bool is_first_row);
 

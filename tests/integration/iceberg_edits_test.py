@@ -1,0 +1,132 @@
+"""Goal: no option, edit, restore or rollback leaves an Iceberg table wrong in silence.
+Method: each scenario causes one such case, and expects a refusal or a lasting problem."""
+import os
+import shutil
+
+from iceberg_pipeline import main
+
+# isort: split
+from confluent_kafka.admin import AdminClient, ConfigResource
+
+from sync_pair import full_scenario, scenario
+
+PEOPLE = "create table t (id int primary key, ssn text); insert into t values (1, 'secret')"
+
+
+@scenario
+def misspelt_exclusions(lake):
+    lake.source(PEOPLE)
+    for entry in ("SSN", "t.ssn", "shop.*:ssn"):
+        lake.capture({"field.exclude.list": [entry]})
+        assert f"field.exclude.list has {entry}" in lake.failure()
+        assert not lake.rows("t")
+        lake.weir.stop()
+
+
+@scenario
+def keys_that_would_be_rounded(lake):
+    lake.source("""create table t (id numeric primary key, n int);
+        insert into t values (0.1, 1), (9007199254740992, 2)""")
+    lake.capture({"numeric": "double"})
+    lake.until(lambda: len(lake.rows("t") or ()) == 2, "the load")
+    lake.source("insert into t values (9007199254740993, 3)")
+    assert "too precise for a key" in lake.failure()
+
+
+@full_scenario
+def timestamp_key_in_a_date_column(lake):
+    lake.source("create table t (id timestamp primary key); insert into t values (now())")
+    lake.capture({"schema": "id date"})
+    assert "too precise for a key" in lake.failure()
+
+
+@scenario
+def column_with_the_name_of_a_partition_field(lake):
+    lake.source("create table t (id int primary key, c int); insert into t values (1, 1)")
+    lake.capture({"partition_by": {"t": "c"}})
+    lake.agree("t")
+    lake.source("alter table t alter c type text; update t set id = 2")
+    assert "has the name of a partition field" in lake.failure()
+    lake.shows("t", [(1, 1)])
+
+
+@scenario
+def restored_topic_stays_refused(lake):
+    lake.logs({"schema": "n int"})
+    lake.produce({"n": 1})
+    lake.shows("default.events", [(1,)])
+    lake.weir.stop()
+    data = lake.weir.path("data")
+    shutil.copytree(data, data + ".backup")
+    lake.weir.start()
+    lake.produce({"n": 2}, {"n": 3})
+    lake.shows("default.events", [(1,), (2,), (3,)])
+    lake.weir.stop()
+    shutil.rmtree(data)
+    os.rename(data + ".backup", data)
+    lake.weir.start()
+    assert "stored offset 3" in lake.failure()
+    lake.produce(*({"n": each} for each in range(10, 15)))
+    lake.weir.stop()
+    lake.weir.start()
+    assert "other records have those offsets now" in lake.failure()
+
+
+@full_scenario
+def rollback_over_a_compacted_topic(lake):
+    tables = lake.use_catalog().client()
+    lake.source(PEOPLE)
+    lake.capture(source={"compact": True})
+    lake.agree("t")
+    early = lake.snapshots("t")[-1].snapshot_id
+    lake.commit("t", "insert into t values (2, null)", "delete from t where id = 1")
+    admin = AdminClient({"bootstrap.servers": lake.weir.address})
+    topic = ConfigResource("topic", "shop.public.t",
+                           {"cleanup.policy": "compact", "delete.retention.ms": "0"})
+    admin.alter_configs([topic])[topic].result()
+    tables.load_table("public.t").manage_snapshots().rollback_to_snapshot(early).commit()
+    lake.problem("compaction may have removed deletes")
+
+
+@scenario
+def removed_mask_is_a_problem(lake):
+    unwrap = {"type": "ExtractNewRecordState"}
+    sink = {"primary.key.mode": "record_key", "table": "public.t"}
+    source = {"format": "debezium"}
+    lake.source(PEOPLE)
+    lake.capture({**sink, "smt": [unwrap, {"type": "MaskField$Value", "fields": "ssn",
+                                           "replacement": "x"}]}, source)
+    lake.shows("t", [(1, "x")])
+    lake.reload(lake.pipeline({**sink, "smt": [unwrap]}, source))
+    lake.problem("its former `smt`")
+
+
+@full_scenario
+def rollback_ends_the_problem_of_foreign_rows(lake):
+    tables = lake.use_catalog().client()
+    lake.source(PEOPLE + ", (2, null)")
+    lake.capture()
+    lake.agree("t")
+    early = lake.snapshots("t")[-1].snapshot_id
+    tables.load_table("public.t").delete("id = 2")
+    lake.source("update t set ssn = 'a' where id = 1")
+    lake.until(lambda: "weir.problem" in lake.summary("t"), "a snapshot with the problem")
+    tables.load_table("public.t").manage_snapshots().rollback_to_snapshot(early).commit()
+    lake.commit("t", "update t set ssn = 'b' where id = 1")
+    lake.until(lambda: "weir.problem" not in lake.metadata("t").properties
+               and "lake" not in lake.weir.page("/health"), "no problem")
+
+
+@full_scenario
+def properties_that_the_sink_does_not_follow(lake):
+    lake.source(PEOPLE)
+    options = {"properties": {"write.parquet.compression-codec": "snappy", "format-version": "3"}}
+    assert "the sink does not follow it" in lake.check(lake.pipeline(options))[1]
+    lake.capture(options)
+    lake.agree("t")
+    lake.reload(lake.pipeline({"properties": {"gc.enabled": "false"}}))
+    lake.until(lambda: "has another value of gc.enabled" in lake.weir.log(), "the warning")
+    assert "so it gets deletion vectors" in lake.weir.log()
+
+
+main()
