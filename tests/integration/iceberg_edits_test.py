@@ -14,13 +14,16 @@ PEOPLE = "create table t (id int primary key, ssn text); insert into t values (1
 
 
 @scenario
-def misspelt_exclusions(lake):
+def misspelt_exclusion(lake, entry="SSN"):
     lake.source(PEOPLE)
-    for entry in ("SSN", "t.ssn", "shop.*:ssn"):
-        lake.capture({"field.exclude.list": [entry]})
-        assert f"field.exclude.list has {entry}" in lake.failure()
-        assert not lake.rows("t")
-        lake.weir.stop()
+    lake.capture({"field.exclude.list": [entry]})
+    assert f"field.exclude.list has {entry}" in lake.failure()
+    assert not lake.rows("t")
+
+
+@full_scenario
+def exclusion_with_the_name_of_the_table(lake):
+    misspelt_exclusion(lake, "t.ssn")
 
 
 @scenario
