@@ -16,9 +16,7 @@ namespace {
 sdk::outcome with_context(const sdk::host& host, const sdk::settings& given,
                           const std::function<result<>(run_context&)>& work) {
     auto options = read_options(given);
-    if (!options.errors.empty())
-        return sdk::fatal(options.errors[0].first + ": " + options.errors[0].second);
-    const auto library = parquet::load_library();
+    const auto library = library_for(options);
     if (!library) return sdk::fatal(library.error());
     run_context context(std::move(options), host,
                         {.library = *library, .wait_ms_max = 0, .is_read_only = true});
@@ -141,9 +139,7 @@ void report_edit(const sink_options& before, const sink_options& now, const sdk:
 sdk::outcome iceberg_sink::create(const sdk::host& host, const sdk::settings& given,
                                   weir_sink_wish& wish, std::unique_ptr<sdk::sink>& task) {
     auto options = read_options(given);
-    if (!options.errors.empty())
-        return sdk::fatal(options.errors[0].first + ": " + options.errors[0].second);
-    const auto library = parquet::load_library();
+    const auto library = library_for(options);
     if (!library) return sdk::fatal(library.error());
     wish.key_form = wish.value_form = WEIR_FORM_ROWS;
     // Parsed rows are large, and a small batch stays in the processor's cache.

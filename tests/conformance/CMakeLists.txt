@@ -11,6 +11,9 @@ target_compile_definitions(connector_conformance_test PRIVATE
   WEIR_PLUGIN_DIR="${CMAKE_BINARY_DIR}/bin/connectors")
 get_property(connectors GLOBAL PROPERTY WEIR_CONNECTORS)
 add_dependencies(connector_conformance_test ${connectors})
+if(TARGET weir_connector_iceberg AND EXISTS ${WEIR_ARROW_DIR}/ready)
+  add_dependencies(connector_conformance_test weir_plugin_iceberg weir_plugin_lake)
+endif()
 
 if(NOT WEIR_SANITIZE AND NOT WEIR_FUZZ)
   weir_add_test(outside_plugin_test LABELS packaging

@@ -71,5 +71,24 @@ TEST(connectors, the_file_sink_keeps_the_contract) {
     }
 }
 
+TEST(connectors, the_lake_sinks_keep_the_contract) {
+    if (!std::filesystem::exists(plugin("lake/libweir_parquet")))
+        GTEST_SKIP() << "the optional Parquet library is not built";
+    const place at("lake");
+    check_connector({.plugin = plugin("file"),
+                     .type = "file",
+                     .as = role::sink,
+                     .settings = {{"path", at / "{partition}-{offset}.parquet"}}});
+    const subject tables = {.plugin = plugin("iceberg"),
+                            .type = "iceberg",
+                            .as = role::sink,
+                            .settings = {{"warehouse", at / "tables"}}};
+    const auto* connector = find_connector(tables);
+    ASSERT_NE(connector, nullptr);
+    // check_options() would reject `schema` beside `schema.evolution`, which TOML needs in quotes.
+    check_bad_settings(tables, *connector);
+    check_sink(tables, *connector);
+}
+
 }  // namespace
 }  // namespace weir::conformance

@@ -6,6 +6,11 @@
 
 namespace weir::connectors::iceberg {
 
+std::expected<const parquet::library*, std::string> library_for(const sink_options& options) {
+    if (options.errors.empty()) return parquet::load_library();
+    return std::unexpected(options.errors[0].first + ": " + options.errors[0].second);
+}
+
 run_context::run_context(sink_options given, const sdk::host& host, surroundings parts)
     : options(std::move(given)),
       run(random_token()),

@@ -50,4 +50,7 @@ class run_context {
     std::set<std::string> warned_;
 };
 
+// Loads Parquet, unless the options have an error.
+std::expected<const parquet::library*, std::string> library_for(const sink_options& options);
+
 }  // namespace weir::connectors::iceberg

@@ -153,9 +153,7 @@ void report_strays(const sdk::verifier& host, const std::vector<std::string>& in
 
 sdk::outcome iceberg_sink::verify(const sdk::settings& given, const sdk::verifier& host) {
     auto options = read_options(given);
-    if (!options.errors.empty())
-        return sdk::fatal(options.errors[0].first + ": " + options.errors[0].second);
-    const auto library = parquet::load_library();
+    const auto library = library_for(options);
     if (!library) return sdk::fatal(library.error());
     std::vector<sdk::table_reader> readers;
     if (auto opened = host.open_tables(readers); !opened.is_ok()) return opened;
