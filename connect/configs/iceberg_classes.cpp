@@ -99,6 +99,7 @@ constexpr key_rule iceberg_family[] = {
     ignore("iceberg.table*partition-by|iceberg.tables.auto-create-props.*",
            "it applies only to the table of iceberg.tables, with auto-create-enabled"),
     fix("primary.key.mode", "none"),
+    fix("timestamp.offset", "ignore"),
     ignore("iceberg.tables.default-id-columns|iceberg.table.*.id-columns",
            "rows are appended, as in Connect; to replace them, set weir.primary.key.mode"),
     choose("iceberg.tables.evolve-schema-enabled", "schema.evolution", "true=basic|false=none")

@@ -53,6 +53,11 @@ constexpr auto own_options = std::to_array<sdk::option>({
      .valid = "nearest|reject",
      .text = "What to do with a value that its column cannot hold, such as an infinite date: write "
              "the nearest value, or treat the record as bad."},
+    {.name = "timestamp.offset",
+     .initial = "utc",
+     .valid = "utc|ignore",
+     .text = "What a timestamp column without a zone gets for a text with an offset: the time in "
+             "UTC, or as it is written."},
     {.name = "partition_by",
      .type = WEIR_OPTION_MAP,
      .text = "For each table's name or pattern, a list of COLUMN, year(COLUMN), month(COLUMN), "
@@ -322,6 +327,7 @@ sink_options read_options(const sdk::settings& given) {
         .expiry = {given.integer("snapshots.keep"),
                    static_cast<std::size_t>(given.integer("snapshots.max"))},
         .memory_bytes = static_cast<std::size_t>(given.integer("memory"))};
+    out.ignores_offsets = given.text("timestamp.offset") == "ignore";
     const web::report_function report = [&out](std::string_view option, std::string reason) {
         out.errors.emplace_back(option, std::move(reason));
     };

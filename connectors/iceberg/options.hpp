@@ -42,6 +42,7 @@ struct sink_options {
     std::int64_t commit_ms = 0;
     merge_rules merges;
     expiry_rules expiry;
+    bool ignores_offsets = false;
     std::size_t memory_bytes = 0;
 
     option_findings errors;

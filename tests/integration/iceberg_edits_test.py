@@ -1,11 +1,13 @@
 """Goal: no option, edit, restore or rollback leaves an Iceberg table wrong in silence.
 Method: each scenario causes one such case, and expects a refusal or a lasting problem."""
+import datetime
 import os
 import shutil
 
 from iceberg_pipeline import main
 
 # isort: split
+import pyarrow
 from confluent_kafka.admin import AdminClient, ConfigResource
 
 from sync_pair import full_scenario, scenario
@@ -118,6 +120,32 @@ def rollback_ends_the_problem_of_foreign_rows(lake):
     lake.commit("t", "update t set ssn = 'b' where id = 1")
     lake.until(lambda: "weir.problem" not in lake.metadata("t").properties
                and "lake" not in lake.weir.page("/health"), "no problem")
+
+
+@full_scenario
+def later_column_that_resembles_an_excluded_one(lake):
+    lake.source(PEOPLE)
+    lake.capture({"field.exclude.list": ["user_name"]})
+    lake.commit("t", "update t set id = 2", "alter table t add username text; update t set id = 3")
+    lake.crash_weir()
+    lake.commit("t", "alter table t add n int; update t set id = 4")
+
+
+@scenario
+def table_of_connect(lake):
+    tables = lake.use_catalog().client()
+    tables.create_namespace("default")
+    schema = pyarrow.schema([("name", pyarrow.string()), ("at", pyarrow.timestamp("us"))])
+    table = tables.create_table("default.events", schema, properties={
+        "schema.name-mapping.default": '[{"field-id": 1, "names": ["name", "nm"]}]'})
+    table.append(pyarrow.table({"name": ["a"], "at": [None]}, schema))
+    early = table.current_snapshot().snapshot_id
+    lake.logs({"timestamp.offset": "ignore"})
+    lake.produce({"nm": "b", "at": "2024-11-13T00:30:00+02:00"})
+    lake.shows("default.events", [("a", None), ("b", datetime.datetime(2024, 11, 13, 0, 30))])
+    tables.load_table("default.events").manage_snapshots().rollback_to_snapshot(early).commit()
+    lake.produce({"name": "c"})
+    lake.problem("before the sink's first commit")
 
 
 @full_scenario

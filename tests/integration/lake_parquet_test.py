@@ -239,7 +239,28 @@ def masked_key_column_stays_out_of_deletes(files):
     files.source("delete from u; insert into u values ('c@x', 2)")
     assert [each["email"] for each in files.rows("shop.public.u", 3)] == ["***", None, "***"]
     assert [each["email"] for each in files.rows("keyless", 2)] == ["***", "***"]
-    assert 'column "email" differs from that member' in files.weir.log()
+    assert 'column "email" has other values' in files.weir.log()
+
+
+@scenario
+def deletes_after_sql(files):
+    files.source("""create table u(email text, at timestamp, id int, primary key (email, at, id));
+        insert into u values ('b@x', '2020-01-01 01:02:03', 1)""")
+    files.capture(sink={"from": ["hashed"]}, more=component("transform", "hashed", {
+        "sql": 'select md5(email) as email, at, id from "shop.public.u"', "to": "hashed"}, None))
+    files.rows("hashed", 1)
+    files.source("delete from u")
+    row = files.rows("hashed", 2)[1]
+    assert (row["_op"], row["email"], row["at"], row["id"]) == ("d", None, None, 1), row
+
+
+@full_scenario
+def flat_delete_is_one_row(files):
+    files.source("create table t(id int primary key); insert into t values (1)")
+    files.capture({"format": "flat"})
+    files.rows("shop.public.t", 1)
+    files.source("delete from t; insert into t values (2)")
+    assert [each["id"] for each in files.rows("shop.public.t", 3)] == [1, 1, 2]
 
 
 @scenario
@@ -416,7 +437,8 @@ def check_explains(files):
             ({"path": "out.jsonl", "schema": "a int"}, 2, "is only for Parquet")):
         found = files.check(files.files(options))
         assert found[0] == code and text in found[1], found
-    files.check(files.files({}))
+    for options in ({"path": "out.jsonl"}, {"path": "{partition}-{offset}.csv"}, {}):
+        assert "no effect" not in files.check(files.files(options))[1]
     copy = files.weir.path("bin")
     shutil.copytree(os.path.dirname(WEIR), copy, symlinks=True,
                     ignore=shutil.ignore_patterns("lib*.so*", "connector_check", "embedded"))

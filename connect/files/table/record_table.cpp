@@ -158,10 +158,10 @@ bool record_table::hides_unchanged(const table_layout& layout) {
 
 bool record_table::skips(const weir_record& record) {
     const data::row_form form(record.value);
+    if (form.op() == 'd' && !form.is_absent() && (form.row().schema != nullptr || options_.schema))
+        state_of(record).last_deletes[record.partition] = {record.offset,
+                                                           std::string(key_bytes(record))};
     if (form.is_event()) {
-        if (form.op() == 'd' && (form.row().schema != nullptr || options_.schema))
-            state_of(record).last_deletes[record.partition] = {record.offset,
-                                                               std::string(key_bytes(record))};
         // The truncate that begins a topic removes nothing.
         return form.op() == 's' ||
                (form.op() == 't' && record.offset == 0 && data::begins_snapshot(form.event()));
@@ -316,19 +316,19 @@ void record_table::warn_of_record(const weir_record& record, const row_plan& pla
     }
 }
 
-// A step or SQL may have masked a column that the key still has in clear.
-void record_table::note_changed_keys(const weir_record& record, const row_plan& plan) {
+void record_table::compare_with_key(const weir_record& record, const weir_value& row,
+                                    const row_plan& plan) {
     const auto key = key_object(key_bytes(record), memory_);
-    const auto row = data::row_form(record.value).row();
     for (const auto& each : plan.entries) {
-        const auto& name = each.plan.to->name;
-        if (each.origin != origin::member ||
-            !state_of(record).key_watch.finds_change(key, row, name, each.plan.from.is))
+        if (each.origin != origin::member || !state_of(record).keys.compare(key, row, each.plan))
             continue;
-        warn("changed key " + name,
-             "column " + base::json::quoted(name) +
-                 " differs from that member of the record's key, so only _key can match a delete "
-                 "with its row, and _key is not masked; change the key in the same way");
+        const auto& name = each.plan.to->name;
+        if (!warned_.contains("hidden key " + name))
+            warn("hidden key " + name,
+                 "column " + base::json::quoted(name) +
+                     " has other values or another encoding than the record's key, so it is null "
+                     "for a tombstone; match deletes by _key, which a mask of the value leaves "
+                     "clear");
     }
 }
 
@@ -388,22 +388,24 @@ record_table::verdict record_table::append(const weir_record& record, file_colum
     const auto row = shape.has_placeholder ? without_placeholders(form.row()) : form.row();
     if (hides_unchanged(columns.layout)) return verdict::bad;
     if (!std::exchange(plan.is_used, true)) warn_of_record(record, plan);
-    if (shape.kind <= record_kind::row && columns.layout.has(origin::operation) &&
-        state_of(record).key_watch.is_due(shape.schema))
-        note_changed_keys(record, plan);
+    // Without _key, only the key's columns can match a delete, and only they would reveal it.
+    const bool has_key = columns.layout.has(origin::key);
+    auto& watch = state_of(record).keys;
+    if (shape.kind <= record_kind::change && columns.layout.has(origin::operation) &&
+        (!has_key || watch.samples(shape.schema)))
+        compare_with_key(record, row, plan);
     // The members of a tombstone's key are a convenience, and may have other types than the row's.
     // Without _op, they would look like an update.
     const bool shows_key = form.is_absent() && columns.layout.has(origin::operation);
-    const auto& watch = state_of(record).key_watch;
-    if (shows_key && watch.has_changed() && !columns.layout.has(origin::key)) {
+    if (shows_key && !has_key && watch.hides_any()) {
         reason_ =
-            "the delete would match no row, because the rows' key columns differ from the "
-            "record's key; change the key in the same way, or add \"_key text\" to schema";
+            "the delete would match no row, because the key has other values or encodings "
+            "than the rows; add \"_key text\" to schema, and mask the key if it is secret";
         return verdict::bad;
     }
-    if (!(shows_key && !watch.has_changed() && try_row(key_object(key_bytes(record), memory_))) &&
-        !try_row(row))
-        return verdict::bad;
+    const auto shown =
+        shows_key ? watch.without_hidden(key_object(key_bytes(record), memory_), memory_) : row;
+    if (!try_row(shown) && !(shows_key && try_row(row))) return verdict::bad;
     ++into.row_count;
     return verdict::added;
 }

@@ -13,6 +13,7 @@ struct value_source {
     bool is_array = false;
     bool is_map = false;
     bool is_instant = false;      // a count of the timestamp is in UTC
+    bool ignores_offset = false;  // of a text for a timestamp without a zone
     bool is_exact = false;        // a string is Postgres's text
     std::string_view doubt = {};  // how its values differ from those in the database
     // As in `column`. An array that `is` describes has none.

@@ -106,7 +106,9 @@ moment moment_of_count(std::int64_t count, encoding is) {
 }
 
 // For a date column, the time of day and the UTC offset are ignored.
-std::optional<moment> moment_of_text(std::string_view text, bool is_date) {
+std::optional<moment> moment_of_text(std::string_view text, const value_source& from,
+                                     column_kind to) {
+    const bool is_date = to == column_kind::date;
     if (const auto infinity = base::infinity_of(text))
         return moment{.infinite_sign = *infinity > 0 ? 1 : -1};
     // The parser would round, perhaps into the next day.
@@ -120,7 +122,8 @@ std::optional<moment> moment_of_text(std::string_view text, bool is_date) {
     }
     const auto read = base::parse_iso_moment(text);
     if (!read) return std::nullopt;
-    const auto time_us = is_date ? 0 : read->local_us - read->offset_s * 1'000'000;
+    const bool is_local = from.ignores_offset && to == column_kind::timestamp;
+    const auto time_us = is_date ? 0 : read->local_us - (is_local ? 0 : read->offset_s * 1'000'000);
     return moment{.us = int128{read->days} * day_us + time_us, .is_rounded = is_cut && !is_date};
 }
 
@@ -145,7 +148,7 @@ bool survives_as(std::string_view number) {
 
 bool value_converter::loses_digits(const weir_value& value, const value_source& from,
                                    const column& to) {
-    why_ = "is too precise for a key of that type";
+    why_ = "is too precise for a key of that type; choose another in schema or numeric";
     if (to.kind == column_kind::date)
         return is_one_of(from.is, "PQRz") ||
                (value.kind == WEIR_STRING && !is_one_of(from.is, "d") &&
@@ -252,7 +255,7 @@ value_fit value_converter::append_moment(const weir_value& value, const value_so
     const bool is_date = to.kind == column_kind::date;
     std::optional<moment> read;
     if (value.kind == WEIR_STRING) {
-        read = moment_of_text(data::text(value), is_date);
+        read = moment_of_text(data::text(value), from, to.kind);
     } else if (value.kind == WEIR_JSON && !is_one_of(from.is, "dPQR")) {
         return fail("is a number of an unknown unit; convert it in SQL, as with to_timestamp()");
     } else if (const auto count = count_of(value); count && is_one_of(from.is, "dPQR")) {

@@ -124,19 +124,17 @@ void check_unused(const sdk::settings& from, sink_options& options, std::vector<
         wrong.emplace_back("compression", "snappy is only for Parquet");
     if (!options.table && from.text("format") == "auto")
         check_extension(from.text("path"), options);
-    const auto doubt_unless = [&](bool applies, const char* formats,
-                                  std::initializer_list<const char*> names) {
-        for (const auto* each : names) {
-            if (!applies && from.has(each))
-                options.doubts.emplace_back(each,
-                                            std::string("has no effect; it is for ") + formats);
-        }
+    const auto doubt_unless = [&](bool applies, const char* formats, const char* name) {
+        const auto initial = std::ranges::find(own_option_table, name, &sdk::option::name)->initial;
+        if (!applies && from.text(name) != initial)
+            options.doubts.emplace_back(name, std::string("has no effect; it is for ") + formats);
     };
     const bool is_parquet = options.table.has_value();
-    doubt_unless(is_parquet, "Parquet", {"unfit", "numeric"});
-    doubt_unless(!is_parquet, "formats of text",
-                 {"delimiter", "final_delimiter", "csv.separator", "csv.header"});
-    doubt_unless(!is_parquet && options.rows.format == row_format::json, "JSON", {"json.decimals"});
+    doubt_unless(is_parquet, "Parquet", "unfit");
+    doubt_unless(is_parquet, "Parquet", "numeric");
+    doubt_unless(!is_parquet, "formats of text", "delimiter");
+    doubt_unless(!is_parquet, "formats of text", "csv.separator");
+    doubt_unless(!is_parquet && options.rows.format == row_format::json, "JSON", "json.decimals");
     for (const auto& each : s3::option_table) {
         if (from.text("path").starts_with(s3::scheme) || each.initial.data() != nullptr) continue;
         if (from.has(each.name))

@@ -117,7 +117,11 @@ commit_request plan_commit(table_name name, const table_metadata& table,
         head.set("snapshot-id", update.added->id);
         out.updates.push_back(std::move(head));
     }
-    out.updates.push_back(action("set-properties", "updates", properties_json(update.properties)));
+    // A user may have removed the problem meanwhile, to accept it.
+    auto changed = update.properties;
+    if (property_of(changed, problem_property) == property_of(table.properties, problem_property))
+        changed.erase(problem_property);
+    out.updates.push_back(action("set-properties", "updates", properties_json(changed)));
     if (table.properties.contains(problem_property) &&
         !update.properties.contains(problem_property))
         out.updates.push_back(

@@ -22,6 +22,11 @@ bool has_same_text(const weir_value& left, const weir_value& right) {
            data::text(left) == data::text(right);
 }
 
+void ignore_offsets(column_plan& plan) {
+    plan.from.ignores_offset = true;
+    std::ranges::for_each(plan.children, ignore_offsets);
+}
+
 }  // namespace
 
 row_mapping::row_mapping(record_shape shape, table& target, run_context& context,
@@ -49,6 +54,7 @@ row_mapping::row_mapping(record_shape shape, table& target, run_context& context
             is.row == nullptr ? ""
                               : data::parameter_of(*is.row, data::placeholder_hint).value_or(""));
     plan_columns(row, topic);
+    if (is.row == nullptr) add_mapped_names(*target.metadata());
     plan_key(row, target);
     // Several rows of a captured table may have a null in the columns of its key.
     const auto is_required = [this](std::size_t each) { return columns_[each].is_required; };
@@ -92,6 +98,7 @@ void row_mapping::plan_columns(const value_source& row, std::string_view topic) 
                                    std::string(member->doubt));
         made.plan = plan_column(
             each, member != nullptr ? *member : record_source(made.origin, each, row), 0);
+        if (options.ignores_offsets) ignore_offsets(made.plan);
         if (made.is_written && made.origin == column_origin::member)
             identity_.columns.push_back(entries_.size());
         entries_.push_back(std::move(made));
@@ -115,6 +122,21 @@ void row_mapping::plan_columns(const value_source& row, std::string_view topic) 
             "schema";
     if (shape_.may_change_rows() && shape_.key.empty() && identity_.columns.empty())
         refusal_ = "the table has no key and no column of the event's row";
+}
+
+// Connect's sink also finds a member by these names.
+void row_mapping::add_mapped_names(const table_metadata& table) {
+    const auto mapping =
+        json::parse(property_of(table.properties, "schema.name-mapping.default")).value_or(json());
+    for (const auto& field : mapping.items()) {
+        const auto found = std::ranges::find(columns_, int_of(field["field-id"]), &column::id);
+        if (found == columns_.end()) continue;
+        for (const auto& each : field["names"].items()) {
+            if (std::ranges::count(columns_, each.string(), &column::name) == 0)
+                entries_[static_cast<std::size_t>(found - columns_.begin())]
+                    .other_names.emplace_back(each.string());
+        }
+    }
 }
 
 void row_mapping::plan_key(const value_source& row, table& target) {
@@ -184,6 +206,10 @@ void row_mapping::set_members(const weir_record& record, const weir_value& objec
         }
         const auto* member =
             object.kind == WEIR_MAP ? find_member(object, each.plan.to->name, each.hint) : nullptr;
+        for (const auto& name : each.other_names) {
+            if (member == nullptr && object.kind == WEIR_MAP)
+                member = data::find_field(object, name);
+        }
         if (member == nullptr ? each.is_omitted
                               : may_be_unchanged && placeholder_->matches(*member))
             row[index].is = cell_state::unchanged;

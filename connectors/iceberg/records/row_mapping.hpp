@@ -41,6 +41,7 @@ class row_mapping {
         bool is_key = false;
         bool was_found = false;
         std::size_t hint = 0;
+        std::vector<std::string> other_names = {};
     };
     struct key_entry {
         std::size_t column = 0;
@@ -49,6 +50,7 @@ class row_mapping {
     };
 
     void plan_columns(const value_source& row, std::string_view topic);
+    void add_mapped_names(const table_metadata& table);
     void plan_key(const value_source& row, table& target);
     std::span<sink_cell> empty_row(data::arena& memory);
     void set_members(const weir_record& record, const weir_value& object, bool may_be_unchanged,
