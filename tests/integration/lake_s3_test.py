@@ -152,13 +152,15 @@ def frozen_at(lake, step, performs):
 @scenario
 def frozen_node(lake):
     lake.pipeline()
-    lake.start()
-    lake.add(1)
-    lake.expect_once()
     for step, performs in by_tier([("part", True), ("complete", False)], [
             (step, performs) for step in ("create", "part", "index", "complete")
             for performs in (False, True)]):
+        lake.start()
+        lake.add(1)
+        lake.expect_once()
         frozen_at(lake, step, performs)
+        # Otherwise each takeover doubles the task's pause before its restart.
+        lake.weir.stop()
 
 
 @scenario

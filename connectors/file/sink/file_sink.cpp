@@ -304,8 +304,8 @@ void file_sink::note_skipped(partition& of, std::int64_t offset) {
     if (std::exchange(of.has_skipped, true)) return;
     host_.warn(
         of.topic + "-" + std::to_string(of.number) + ": from offset " + std::to_string(offset) +
-        ", skipping the records that finished files had before a crash. If you have reset the "
-        "group or restored a backup since, run `weir reset` for this sink to write them");
+        ", skipping records that finished files already have, as is usual after a crash. If you "
+        "have reset the group or restored a backup, run `weir reset` for this sink to write them");
 }
 
 // Offsets that go back while a partition is read are those of another topic of this name.
