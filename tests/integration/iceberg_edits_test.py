@@ -10,6 +10,7 @@ from iceberg_pipeline import main
 import pyarrow
 from confluent_kafka.admin import AdminClient, ConfigResource
 
+from postgres_capture import component
 from sync_pair import full_scenario, scenario
 
 PEOPLE = "create table t (id int primary key, ssn text); insert into t values (1, 'secret')"
@@ -146,6 +147,53 @@ def table_of_connect(lake):
     tables.load_table("default.events").manage_snapshots().rollback_to_snapshot(early).commit()
     lake.produce({"name": "c"})
     lake.problem("before the sink's first commit")
+
+
+def through_sql(lake, source, *statements):
+    """Copies the result of the last statement to `default.q0`, and to `q0` in Postgres."""
+    more = "".join(component("transform", f"q{number}", {"sql": each, "to": f"q{number}"}, None)
+                   for number, each in enumerate(reversed(statements)))
+    lake.capture({"from": ["q0"]}, source, more + lake.sink("copy", {"from": ["q0"]}))
+
+
+@scenario
+def keys_after_stateless_sql(lake, source=(("format", "debezium"),)):
+    lake.source("""create table t (at timestamp, n numeric(6, 2), b bytea, id int, v int,
+        primary key (at, n, b, id)); insert into t
+        select '2024-01-01'::timestamp + g * interval '1h', g * 1.5, 'x', g, g
+        from generate_series(1, 3) g""")
+    through_sql(lake, dict(source), 'select at, n, b, id::bigint as id, v from "shop.public.t"',
+                "select * from q1")
+    for change in ("select", "update t set v = 0 where id = 1; delete from t where id = 2"):
+        lake.source(change)
+        rows = lake.source("select at, n::text, b, id, v from t order by id")
+        lake.until(lambda r=rows: [(each["at"], each["n"], each["v"]) for each in sorted(
+            lake.rows("default.q0") or (), key=lambda each: each["id"])] == [
+                (each[0], each[1], each[4]) for each in r], "the rows in Iceberg")
+        lake.until(lambda r=rows: lake.target.value("select to_regclass('q0')") and lake.target(
+            "select at, n::text, b, id, v from q0 order by id") == r, "the rows in Postgres")
+
+
+@full_scenario
+def keys_of_exact_after_stateless_sql(lake):
+    keys_after_stateless_sql(lake, {})
+
+
+@scenario
+def key_column_that_sql_hashes(lake):
+    lake.source("create table t (email text primary key); insert into t values ('a@x')")
+    through_sql(lake, {}, 'select md5(email) as email from "shop.public.t"')
+    lake.may_fail = ("lake", "copy")
+    for sink in lake.may_fail:
+        lake.until(lambda s=sink: "select a key with AS _key" in lake.weir.trace(s), sink)
+
+
+@full_scenario
+def key_column_that_a_step_masks(lake):
+    lake.source("create table t (email text primary key); insert into t values ('a@x')")
+    lake.capture({"primary.key.mode": "record_key"}, {"format": "debezium", "smt": [
+        {"type": "ExtractNewRecordState"}, {"type": "MaskField$Value", "fields": "email"}]})
+    assert "a mask or step must change both or neither" in lake.failure()
 
 
 @full_scenario

@@ -254,6 +254,27 @@ def deletes_after_sql(files):
     assert (row["_op"], row["email"], row["at"], row["id"]) == ("d", None, None, 1), row
 
 
+@scenario
+def delete_that_no_column_identifies(files):
+    files.source("create table t(id int primary key); insert into t values (1)")
+    files.capture(sink={"from": ["q"], "schema": "user_id int, _op text"}, more=component(
+        "transform", "q", {"sql": 'select id as user_id from "shop.public.t"', "to": "q"}, None))
+    files.rows("q", 1)
+    files.source("delete from t")
+    wait_for(lambda: "the delete would match no row" in files.weir.log(), SECONDS, "the error")
+
+
+@scenario
+def line_that_is_not_utf8(files):
+    log = files.weir.path("in.log")
+    pathlib.Path(log).write_bytes(b"caf\xe9\n")
+    files.weir.write(component("source", "log", {"path": log, "topic": "lines"}, "file")
+                     + files.files({"schema": "message text"}, "lines"))
+    files.weir.start()
+    assert files.rows("lines", 1) == [{"message": "caf\ufffd"}]
+    assert "is not UTF-8" in files.weir.log()
+
+
 @full_scenario
 def flat_delete_is_one_row(files):
     files.source("create table t(id int primary key); insert into t values (1)")

@@ -189,6 +189,17 @@ def aborted_upload_and_taken_name(lake):
 
 
 @scenario
+def keep_spares_the_object_of_another_writer(lake):
+    store, first = lake.store, "out/events/0-0.jsonl"
+    lake.start({"keep": 1, "roll.records": 1})
+    lake.add(1)
+    lake.expect_once()
+    store.client.put_object(Bucket=store.bucket, Key=first, Body=b"other")
+    lake.add(2)
+    lake.until(lambda: store.keys() == [first, "out/events/0-2.jsonl"], "the second file is deleted")
+
+
+@scenario
 def store_that_refuses(lake):
     lake.start({"dlq": "dead", "roll.records": 1})
     lake.add(1)

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <ranges>
 
+#include "connect/data/key_headers.hpp"
+
 namespace weir::transforms::streams {
 
 namespace data = connect::data;
@@ -27,7 +29,8 @@ header_list without_types(header_list headers, data::arena& memory) {
     if (headers.empty()) return headers;
     const auto out = memory.take_array<data::record_header>(headers.size());
     const auto copied = std::ranges::remove_copy_if(headers, out.begin(), [](const auto& each) {
-        return each.key == data::types_header || each.key == data::order_header;
+        return each.key == data::types_header || each.key == data::order_header ||
+               data::is_key_header(each.key);
     });
     return {out.begin(), copied.out};
 }

@@ -147,7 +147,13 @@ void statement_plan::add_types(const plan_input& input, topic_record& into) cons
                         : projection_.key_part() != nullptr || may_replace_row(record)
                             ? upsert_types_
                             : insert_types_;
+    if (is_view) add_key_headers(input, into);
     if (!types.empty()) into.headers = with_types(into.headers, types, memory);
+}
+
+void statement_plan::add_key_headers(const plan_input& input, topic_record& into) const {
+    if (projection_.key_part() == nullptr)
+        into.headers = key_headers_.added_to(into.headers, input.record, input.in.memory);
 }
 
 // Key, time and headers pass through; the types header describes the input only.
@@ -192,6 +198,8 @@ result<void> statement_plan::apply(const plan_input& input) {
                    "a row is compared with the clock only when it changes, so it does not leave "
                    "the output as time passes; for that, set stateful = true");
     if (record.row != nullptr) targets_check_.take(record, input.decoder, input.in.memory);
+    if (!events_ && !copies_value_)
+        key_headers_.take(record, input.decoder, projection_, row(), input.in.memory);
     const auto first = input.out.size();
     auto done = removes || may_replace_row(record) ? write_change(input) : write_rows(input);
     if (input.out.size() > first + 1 && !events_)
@@ -320,7 +328,9 @@ void statement_plan::retract(const plan_input& input, std::size_t first) {
         }
         if (!each.record.key) continue;
         auto& tombstone = out.emplace_back(each.record);
-        if (!events_ && (input.record.is_of_view || !input.record.change.empty()))
+        if (events_) continue;
+        add_key_headers(input, tombstone);
+        if (input.record.is_of_view || !input.record.change.empty())
             tombstone.headers = with_types(tombstone.headers, removal_types_, input.in.memory);
     }
     std::rotate(out.data() + first, out.data() + written, out.data() + out.size());

@@ -5,6 +5,7 @@
 #include "connect/data/stream_transform.hpp"
 #include "transforms/streams/avro_columns.hpp"
 #include "transforms/streams/event_format.hpp"
+#include "transforms/streams/key_headers.hpp"
 #include "transforms/streams/target_check.hpp"
 
 namespace weir::transforms::streams {
@@ -49,6 +50,7 @@ class statement_plan {
     void declare_types(data::typed_columns columns);
     void inherit(const plan_input& input);
     void add_types(const plan_input& input, topic_record& into) const;
+    void add_key_headers(const plan_input& input, topic_record& into) const;
     result<void> write_change(const plan_input& input);
     result<void> write_rows(const plan_input& input);
     result<void> write_event(const plan_input& input, row_cells row, topic_record& into);
@@ -61,6 +63,7 @@ class statement_plan {
     std::unique_ptr<sql::row_source> source_;
     projection projection_;
     target_check targets_check_;
+    key_headers key_headers_;
     std::optional<event_format> events_;
     std::optional<sql::problem> avro_misfit_;
     bool is_log_ = false;          // it reads _op or _before: each change is a row

@@ -385,7 +385,8 @@ record_table::verdict record_table::append(const weir_record& record, file_colum
     unchanged_.clear();
     for (const auto name : plan.omitted)
         unchanged_.push_back(data::make_string(name));
-    const auto row = shape.has_placeholder ? without_placeholders(form.row()) : form.row();
+    const auto row = shape.has_placeholder ? without_placeholders(form.row())
+                                           : unrepaired_row(record.value, memory_);
     if (hides_unchanged(columns.layout)) return verdict::bad;
     if (!std::exchange(plan.is_used, true)) warn_of_record(record, plan);
     // Without _key, only the key's columns can match a delete, and only they would reveal it.
@@ -397,10 +398,12 @@ record_table::verdict record_table::append(const weir_record& record, file_colum
     // The members of a tombstone's key are a convenience, and may have other types than the row's.
     // Without _op, they would look like an update.
     const bool shows_key = form.is_absent() && columns.layout.has(origin::operation);
-    if (shows_key && !has_key && watch.hides_any()) {
+    if (shows_key && !has_key && !key_bytes(record).empty() &&
+        (watch.hides_any() || !has_key_columns(key_bytes(record), columns.layout))) {
         reason_ =
-            "the delete would match no row, because the key has other values or encodings "
-            "than the rows; add \"_key text\" to schema, and mask the key if it is secret";
+            "the delete would match no row, because the columns lack a member of its key, or "
+            "have other values or encodings; add \"_key text\" to schema, and mask the key if it "
+            "is secret";
         return verdict::bad;
     }
     const auto shown =

@@ -1,4 +1,5 @@
 #include "connect/files/table/record_values.hpp"
+#include "base/text/utf8.hpp"
 
 #include "base/json/escape.hpp"
 #include "base/text/ascii.hpp"
@@ -7,6 +8,20 @@
 #include "connect/files/value_text.hpp"
 
 namespace weir::connect::files {
+namespace {
+
+bool read_key(std::string_view key, std::vector<json_field>& into) {
+    if (!read_json_object(key, into)) return false;
+    const bool has_schema =
+        into.size() == 2 && into[0].name == "schema" && into[1].name == "payload";
+    return !has_schema || read_json_object(into[1].value, into);
+}
+
+bool is_nested(const json_field& of) {
+    return of.value.starts_with('{') || of.value.starts_with('[');
+}
+
+}  // namespace
 
 using origin = column_origin;
 
@@ -51,16 +66,29 @@ value_source record_source(column_origin from, const column& to, const value_sou
     return out;
 }
 
+bool has_key_columns(std::string_view key, const table_layout& layout) {
+    std::vector<json_field> fields;
+    return read_key(key, fields) && std::ranges::all_of(fields, [&](const json_field& each) {
+               return !is_nested(each) &&
+                      std::ranges::count(layout.columns, each.name, &column::name) > 0;
+           });
+}
+
+weir_value unrepaired_row(const weir_value& value, data::arena& memory) {
+    const data::row_form form(value);
+    if (!form.is_text() || form.is_absent() || base::is_utf8(data::text(form.bytes())))
+        return form.row();
+    const auto member = memory.take_array<weir_value>(2);
+    member[0] = data::make_string("message");
+    member[1] = form.bytes();
+    return data::make_map(member);
+}
+
 weir_value key_object(std::string_view key, data::arena& memory) {
     std::vector<json_field> fields;
-    if (!read_json_object(key, fields)) return data::make_null();
-    if (fields.size() == 2 && fields[0].name == "schema" && fields[1].name == "payload") {
-        const auto payload = fields[1].value;
-        if (!read_json_object(payload, fields)) return data::make_null();
-    }
-    std::erase_if(fields, [](const json_field& each) {
-        return each.value.starts_with('{') || each.value.starts_with('[') || each.value == "null";
-    });
+    if (!read_key(key, fields)) return data::make_null();
+    std::erase_if(fields,
+                  [](const json_field& each) { return is_nested(each) || each.value == "null"; });
     const auto pairs = memory.take_array<weir_value>(2 * fields.size());
     for (std::size_t index = 0; index < fields.size(); ++index) {
         const auto json = fields[index].value;

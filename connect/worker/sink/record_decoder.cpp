@@ -6,6 +6,7 @@
 #include "connect/converters/java_text.hpp"
 #include "connect/data/column_types.hpp"
 #include "connect/data/generated_key.hpp"
+#include "connect/data/key_headers.hpp"
 #include "connect/data/reload_headers.hpp"
 #include "connect/data/row_form.hpp"
 #include "connect/pipeline/sink_steps.hpp"
@@ -45,6 +46,21 @@ bool is_of_view(std::span<const data::record_header> types_headers) {
         const auto role = data::role_in(each.value.value_or(""));
         return role && data::is_view_role(*role);
     });
+}
+
+// A cast to text or to another number type changes no key.
+bool is_same_scalar(const weir_value& left, const weir_value& right) {
+    const auto has_text = [](const weir_value& each) {
+        return each.kind == WEIR_JSON || each.kind == WEIR_STRING;
+    };
+    if (!has_text(left) || !has_text(right)) return data::equal(left, right);
+    const auto shortened = [](const weir_value& each) {
+        auto text = data::text(each);
+        if (each.kind != WEIR_JSON || !text.contains('.') || text.contains('e')) return text;
+        text = text.substr(0, text.find_last_not_of('0') + 1);
+        return text.ends_with('.') ? text.substr(0, text.size() - 1) : text;
+    };
+    return shortened(left) == shortened(right);
 }
 
 // Rows are made from bytes, so that numbers keep their digits.
@@ -140,7 +156,7 @@ void record_decoder::set_key_row(weir_value& key) {
     auto text = text_or_none(key);
     if (text && text->starts_with(data::generated_key_prefix))
         text.reset();  // exists only for compaction
-    key = key_.rows.convert({.value = text}, memory_);
+    key = key_.rows.convert({.value = text, .headers = key_types_}, memory_);
 }
 
 // `original` is the value before the transforms; null if there are none.
@@ -219,6 +235,14 @@ bool record_decoder::take_own_header(const kafka::header& header) {
         types_headers_.push_back({header.key, text_or_none(bytes_value(header.value))});
         return true;
     }
+    if (data::is_key_header(header.key)) {
+        const auto text = base::as_text(header.value.value_or(base::bytes_view()));
+        if (header.key == data::key_types_header)
+            key_types_ = {{data::types_header, text}};
+        else
+            computed_keys_.push_back(text);
+        return true;
+    }
     for (auto* side : {&key_, &value_}) {
         if (!side->has_registry || header.key != converters::schema_header_name(side->is_key))
             continue;
@@ -232,6 +256,8 @@ void record_decoder::set_headers(const kafka::message& from, weir_record& into) 
     std::vector<kafka::header> storage;
     const auto headers = from.headers(storage);
     types_headers_.clear();
+    key_types_.clear();
+    computed_keys_.clear();
     key_.schema_header = value_.schema_header = {};
     std::span<weir_header> made;
     for (const auto& each : headers) {
@@ -314,6 +340,25 @@ record_decoder::decoded record_decoder::transformed(const kafka::message& from,
     record.key = *key;
     record.value = *value;
     set_rows(from, &*original, record);
+    return checked_key(record);
+}
+
+// A sink that finds rows by their keys would write the key's member in place of the column.
+record_decoder::decoded record_decoder::checked_key(const weir_record& record) {
+    if (computed_keys_.empty() || key_.form != WEIR_FORM_ROWS || value_.form != WEIR_FORM_ROWS ||
+        !pipeline::writes_input_key(*setup_.component, true))
+        return record;
+    for (const auto name : computed_keys_) {
+        const auto* in_key = data::find_field(data::row_form(record.key).row(), name);
+        const auto* in_row = data::find_field(data::row_form(record.value).row(), name);
+        if (in_key == nullptr || in_row == nullptr || is_same_scalar(*in_key, *in_row)) continue;
+        return failure(
+            value_,
+            fmt::format("SQL has computed the column \"{}\", but the record's key has its former "
+                        "value, by which "
+                        "the sink finds the row; rename the column, or select a key with AS _key",
+                        name));
+    }
     return record;
 }
 
@@ -352,7 +397,7 @@ record_decoder::decoded record_decoder::attempt(const kafka::message& from) {
         const data::row_form form(record.value);
         original_ = form.is_event() || form.is_of_view() ? data::make_null() : form.row();
     }
-    return record;
+    return checked_key(record);
 }
 
 [[gnu::cold]] record_decoder::decoded record_decoder::retry(const kafka::message& from,

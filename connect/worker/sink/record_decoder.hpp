@@ -80,6 +80,7 @@ class record_decoder {
     bool take_own_header(const kafka::header& header);
     void set_headers(const kafka::message& from, weir_record& into);
     decoded transformed(const kafka::message& from, weir_record record);
+    decoded checked_key(const weir_record& record);
     decoded attempt(const kafka::message& from);
     decoded retry(const kafka::message& from, decoded failed);
     static decoded failure(const part& of, const std::string& reason);
@@ -101,6 +102,8 @@ class record_decoder {
     // `auto` without a registry: writes WEIR_FORM_PLAIN and decoded Avro, and reads Weir's own
     // JSON.
     std::unique_ptr<converters::converter> plain_;
+    std::vector<data::record_header> key_types_;      // of the current record
+    std::vector<std::string_view> computed_keys_;     // likewise
     std::vector<data::record_header> types_headers_;  // of the current record
     const kafka::message* message_ = nullptr;         // the current record
     converters::json_writer json_{converters::readable_json};

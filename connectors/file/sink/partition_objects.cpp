@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/text/java_hash.hpp"
 #include "connect/sdk/format_version.hpp"
 #include "connectors/file/sink/bucket_writer.hpp"
 
@@ -178,7 +179,15 @@ result<> partition_objects::release(std::int64_t committed) {
     return write_index();
 }
 
+std::string partition_objects::owner_mark() const {
+    return std::to_string(base::java_hash(key_)) + '-';
+}
+
+// A reader may have removed the object, and another sink may have taken its name since.
 result<> partition_objects::remove(const finished_file& file) {
+    const auto found = store_.head(place_of(file));
+    if (!found) return std::unexpected(found.error());
+    if (!*found || !(*found)->token.starts_with(owner_mark())) return {};
     return store_.remove(place_of(file));
 }
 
@@ -229,7 +238,7 @@ result<> partition_objects::create(object_upload& file) {
         if (!taken) return std::unexpected(taken.error());
         if (!*taken) break;
     }
-    file.token = random_token() + random_token();
+    file.token = owner_mark() + random_token() + random_token();
     auto created = store_.create_upload(place_of(file.file), file.token);
     if (!created) return std::unexpected(created.error());
     file.name = std::move(*created);

@@ -155,6 +155,8 @@ void row_mapping::plan_key(const value_source& row, table& target) {
             (source.is == encoding::untyped ||
              (declared->is != encoding::text && declared->is != encoding::int64)))
             source = *declared;
+        // A tombstone may lack the key's types.
+        if (shape_.is.is_of_view && source.is != encoding::untyped) remembered[name] = source;
         if (shape_.is.is_of_view && !shape_.is.is_removal && source.is == encoding::untyped &&
             !shape_.is.has_text_key)
             context_.warn_once("key " + table_text_ + name,
@@ -243,7 +245,7 @@ void row_mapping::set_key(const weir_record& record, std::span<sink_cell> row,
         if (member != nullptr && shape_.is.key == nullptr && has_same_text(*member, *value))
             continue;
         set(record, each.plan, *value, true, cell, memory);
-        if (member != nullptr && shape_.is.is_event && cell.text() != of_row.text() &&
+        if (member != nullptr && !shape_.is.is_of_view && cell.text() != of_row.text() &&
             error_.empty())
             error_ = "the key and the row have different values for " + base::json::quoted(name) +
                      "; a mask or step must change both or neither";
@@ -259,7 +261,8 @@ row_mapping::mapped row_mapping::row_of(const weir_record& record, data::arena& 
     const row_form value(record.value);
     const auto row = empty_row(memory);
     has_rows_ = true;
-    set_members(record, value.row(), placeholder_ && value.op() != 'r', row, memory);
+    set_members(record, unrepaired_row(record.value, memory), placeholder_ && value.op() != 'r',
+                row, memory);
     if (shape_.is.keys == key_mode::record_key) set_key(record, row, memory);
     for (std::size_t index = 0; index < row.size(); ++index) {
         const bool is_needed =

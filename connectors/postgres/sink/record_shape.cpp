@@ -110,7 +110,10 @@ table_outline outline_of(const record_shape& shape, const weir_record& record) {
             sample =
                 &holder.row().of.items[1];  // the whole key, which its schema may make a number
         std::string type = sample != nullptr && sample->kind == WEIR_JSON ? "numeric" : "text";
-        if (const auto* declared = type_in(key_types, name)) type = coarse_type(*declared, false);
+        const auto* declared = type_in(key_types, name);
+        if (declared != nullptr &&
+            (declared->is != connect::data::encoding::untyped || !out.is_view))
+            type = coarse_type(*declared, false);
         for (const auto& each : record_columns) {
             if (each.first == name) type = each.second;
         }

@@ -1,4 +1,5 @@
 #include "transforms/sql/records/record_row.hpp"
+#include "connect/data/key_headers.hpp"
 #include "transforms/sql/functions/to_json.hpp"
 
 #include <fmt/format.h>
@@ -24,7 +25,8 @@ datum headers_object(std::span<const data::record_header> headers, replaced_byte
     const auto pairs = memory.take_array<json>(headers.size() * 2);
     std::size_t size = 0;
     for (const auto& [key, value] : headers) {
-        if (key == data::types_header || key == data::order_header) continue;
+        if (key == data::types_header || key == data::order_header || data::is_key_header(key))
+            continue;
         pairs[size++] = string_of(key);
         pairs[size++] = value ? string_of(*value) : data::make_null();
     }

@@ -1,0 +1,64 @@
+#include "transforms/streams/key_headers.hpp"
+
+#include <algorithm>
+
+#include "connect/data/key_headers.hpp"
+
+namespace weir::transforms::streams {
+namespace {
+
+namespace data = connect::data;
+
+// A table's key may be replaced while its columns stay.
+constexpr std::uint32_t records_per_look = 256;
+
+bool is_encoded_anew(const data::column_type& type) {
+    return type.is_array ||
+           !std::string_view("?bhilsucCeaAdz").contains(static_cast<char>(type.is));
+}
+
+}  // namespace
+
+void key_headers::take(const sql::decoded_record& record, sql::value_decoder& decoder,
+                       projection& columns, const sql::record_row& row, data::arena& memory) {
+    if (record.row == nullptr ||
+        (records_++ % records_per_look != 0 && topic_ == record.record->topic))
+        return;
+    topic_ = record.record->topic;
+    types_.clear();
+    computed_.clear();
+    const auto* key = decoder.key_columns(*record.record, memory);
+    if (key == nullptr || key->kind != WEIR_MAP) return;
+    const bool has_types =
+        record.schema && !record.is_of_view && !record.record->key->starts_with(R"({"schema":)");
+    data::row_types types{.is_exact = has_types && record.schema->is_exact};
+    bool needs_types = false;
+    for (std::size_t at = 0; at < key->count; ++at) {
+        auto& member = types.columns.emplace_back(std::string(data::text(key->of.items[2 * at])));
+        const auto output = std::ranges::find(columns.columns(), member.name, &output_column::name);
+        if (output == columns.columns().end()) continue;
+        if (!output->value.is_column ||
+            row.member_name(output->value.columns.front()) != member.name)
+            computed_.push_back(member.name);
+        if (!has_types) continue;
+        const auto& all = record.schema->columns;
+        const auto input = std::ranges::find(all, member.name, &data::typed_column::name);
+        if (input != all.end()) member.type = input->type;
+        needs_types |= is_encoded_anew(member.type);
+    }
+    if (needs_types) types_ = data::write_types_headers(types).back();
+}
+
+header_list key_headers::added_to(header_list headers, const sql::decoded_record& record,
+                                  data::arena& memory) const {
+    for (const auto& each : record.record->headers) {
+        if (data::is_key_header(each.key)) headers = with_header(headers, each, memory);
+    }
+    if (!types_.empty())
+        headers = with_header(headers, {data::key_types_header, memory.copy(types_)}, memory);
+    for (const auto& each : computed_)
+        headers = with_header(headers, {data::computed_key_header, memory.copy(each)}, memory);
+    return headers;
+}
+
+}  // namespace weir::transforms::streams
