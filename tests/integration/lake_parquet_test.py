@@ -268,7 +268,7 @@ def delete_that_no_column_identifies(files):
 def line_that_is_not_utf8(files):
     log = files.weir.path("in.log")
     pathlib.Path(log).write_bytes(b"caf\xe9\n")
-    files.weir.write(component("source", "log", {"path": log, "topic": "lines"}, "file")
+    files.weir.write(component("source", "log", {"paths": [log], "topic": "lines"}, "file")
                      + files.files({"schema": "message text"}, "lines"))
     files.weir.start()
     assert files.rows("lines", 1) == [{"message": "caf\ufffd"}]
