@@ -56,6 +56,9 @@ class disk {
     virtual bool exists(const std::string& path) = 0;
     // Whether the directory has more than one entry.
     virtual bool has_several_entries(const std::string& /*directory*/) { return false; }
+    // Marks a file with its writer, as far as the file system can. Empty: no mark.
+    virtual void set_owner(const std::string& /*path*/, std::string_view /*owner*/) {}
+    virtual std::string owner_of(const std::string& /*path*/) { return {}; }
     // Whether both are names of one file, as a power failure may leave a rename.
     virtual bool is_same(const std::string& path, const std::string& other) = 0;
     // Up to `size_max` bytes from `at`; empty at the end, and of a file that is not there.

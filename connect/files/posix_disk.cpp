@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -16,6 +17,8 @@
 
 namespace weir::connect::files {
 namespace {
+
+constexpr const char* owner_attribute = "user.weir.owner";
 
 bool heals(int code) {
     const bool is_short = code == ENOSPC || code == EDQUOT || code == EFBIG || code == EMFILE ||
@@ -236,6 +239,16 @@ class posix_disk final : public disk {
         std::filesystem::directory_iterator entry(directory, error);
         return entry != end(entry) && entry.increment(error) != end(entry);
     }
+    void set_owner(const std::string& path, std::string_view owner) override {
+        (void)::lsetxattr(path.c_str(), owner_attribute, owner.data(), owner.size(), 0);
+    }
+
+    std::string owner_of(const std::string& path) override {
+        std::string out(64, '\0');
+        const auto size = ::lgetxattr(path.c_str(), owner_attribute, out.data(), out.size());
+        return out.substr(0, size < 0 ? 0 : static_cast<std::size_t>(size));
+    }
+
     bool is_same(const std::string& path, const std::string& other) override {
         struct stat left = {};
         struct stat right = {};

@@ -141,10 +141,12 @@ bool has_field_masks(const component& sink) {
 }
 
 bool writes_input_key(const component& sink, bool is_of_view) {
+    return list_of(sink, "primary.key.fields").empty() && writes_key_members(sink, is_of_view);
+}
+
+bool writes_key_members(const component& sink, bool is_of_view) {
     const auto sets_key = [](const auto& step) { return step.type.ends_with("ValueToKey"); };
-    if (!sink.traits.keeps_rows || !list_of(sink, "primary.key.fields").empty() ||
-        std::ranges::any_of(sink.smt, sets_key))
-        return false;
+    if (!sink.traits.keeps_rows || std::ranges::any_of(sink.smt, sets_key)) return false;
     const auto keys = sink.settings.text("primary.key.mode");
     if (keys == "record_key") return true;
     if (keys == "none" || keys == "kafka" || keys == "record_value") return false;

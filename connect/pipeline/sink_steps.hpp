@@ -32,6 +32,8 @@ bool deletes_by_key(const component& sink);
 bool has_field_masks(const component& sink);
 // Whether it is a Postgres sink that writes all fields of a record's key as columns.
 bool writes_input_key(const component& sink, bool is_of_view);
+// The same, but primary.key.fields may select some members of that key.
+bool writes_key_members(const component& sink, bool is_of_view);
 // Whether a step masks or excludes this field of the key.
 bool hides_key_field(const component& sink, std::string_view name);
 struct topic_change {

@@ -175,7 +175,8 @@ def maintenance_bounds_the_files(lake, commits=25):
         if number == 5:
             lake.weir.kill()
             orphan = max(lake.used_files("items")).rsplit("-", 2)[0] + "-999-x.parquet"
-            for name in (f"data/{orphan}", "data/other.parquet", "metadata/version-hint.text.1.tmp"):
+            for name in (f"data/{orphan}", "data/other.parquet",
+                         "metadata/version-hint.text.1.tmp"):
                 open(f"{lake.directory('public.items')}/{name}", "w").close()
             lake.weir.start()
     lake.agree("items")

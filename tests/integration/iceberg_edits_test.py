@@ -149,21 +149,29 @@ def table_of_connect(lake):
     lake.problem("before the sink's first commit")
 
 
-def through_sql(lake, source, *statements):
+def through_sql(lake, source, *statements, sinks=(), transforms=()):
     """Copies the result of the last statement to `default.q0`, and to `q0` in Postgres."""
-    more = "".join(component("transform", f"q{number}", {"sql": each, "to": f"q{number}"}, None)
+    more = "".join(component("transform", f"q{number}",
+                             {"sql": each, "to": f"q{number}", **dict(transforms)}, None)
                    for number, each in enumerate(reversed(statements)))
-    lake.capture({"from": ["q0"]}, source, more + lake.sink("copy", {"from": ["q0"]}))
+    options = {"from": ["q0"], **dict(sinks)}
+    lake.capture(options, source, more + lake.sink("copy", options))
+
+
+def both_refuse(lake, text):
+    lake.may_fail = ("lake", "copy")
+    for sink in lake.may_fail:
+        lake.until(lambda s=sink: text in lake.weir.trace(s), f"{sink} refuses")
 
 
 @scenario
-def keys_after_stateless_sql(lake, source=(("format", "debezium"),)):
+def keys_after_stateless_sql(lake, source=(("format", "debezium"),), sinks=()):
     lake.source("""create table t (at timestamp, n numeric(6, 2), b bytea, id int, v int,
         primary key (at, n, b, id)); insert into t
         select '2024-01-01'::timestamp + g * interval '1h', g * 1.5, 'x', g, g
         from generate_series(1, 3) g""")
     through_sql(lake, dict(source), 'select at, n, b, id::bigint as id, v from "shop.public.t"',
-                "select * from q1")
+                "select * from q1", sinks=sinks)
     for change in ("select", "update t set v = 0 where id = 1; delete from t where id = 2"):
         lake.source(change)
         rows = lake.source("select at, n::text, b, id, v from t order by id")
@@ -180,12 +188,48 @@ def keys_of_exact_after_stateless_sql(lake):
 
 
 @scenario
-def key_column_that_sql_hashes(lake):
+def key_column_that_sql_hashes(lake, **options):
     lake.source("create table t (email text primary key); insert into t values ('a@x')")
-    through_sql(lake, {}, 'select md5(email) as email from "shop.public.t"')
-    lake.may_fail = ("lake", "copy")
-    for sink in lake.may_fail:
-        lake.until(lambda s=sink: "select a key with AS _key" in lake.weir.trace(s), sink)
+    through_sql(lake, {}, 'select md5(email) as email from "shop.public.t"', **options)
+    both_refuse(lake, "select a key with AS _key")
+
+
+@full_scenario
+def hashed_column_in_key_fields(lake):
+    key_column_that_sql_hashes(lake, sinks={"primary.key.mode": "record_key",
+                                            "primary.key.fields": ["email"]})
+
+
+@full_scenario
+def hashed_key_column_in_events(lake):
+    key_column_that_sql_hashes(lake, transforms={"format": "debezium"})
+
+
+@full_scenario
+def timestamp_key_that_a_step_renames(lake):
+    lake.source("create table t (k timestamp primary key); insert into t values (now())")
+    through_sql(lake, {"format": "debezium"}, 'select k from "shop.public.t"', sinks={"smt": [
+        {"type": f"ReplaceField${each}", "renames": "k:at"} for each in ("Key", "Value")]})
+    both_refuse(lake, "the units of its times")
+
+
+@full_scenario
+def timestamp_that_joins_the_key(lake):
+    lake.source("create table t (id int primary key, k timestamp not null)")
+    lake.source("insert into t values (1, '2024-01-01')")
+    through_sql(lake, {"format": "debezium"}, 'select * from "shop.public.t"')
+    lake.until(lambda: lake.rows("default.q0"), "the load")
+    lake.may_fail = ("copy",)  # its table needs a constraint for the new key
+    lake.source("alter table t drop constraint t_pkey, add primary key (id, k);"
+                "insert into t values (2, '2024-01-02')")
+    lake.shows("default.q0", lake.source("select * from t"))
+
+
+@full_scenario
+def keys_of_unwrapped_rows_after_stateless_sql(lake):
+    keys_after_stateless_sql(
+        lake, {"format": "debezium", "smt": [{"type": "ExtractNewRecordState"}]},
+        {"primary.key.mode": "record_key"})
 
 
 @full_scenario

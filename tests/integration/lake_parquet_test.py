@@ -276,6 +276,17 @@ def line_that_is_not_utf8(files):
 
 
 @full_scenario
+def sql_over_a_table_without_a_key_warns(files):
+    files.source("create table t(n int); alter table t replica identity full;"
+                 "insert into t values (1)")
+    files.capture(sink={"from": ["q"]}, more=component(
+        "transform", "q", {"sql": 'select * from "shop.public.t"', "to": "q"}, None))
+    files.rows("q", 1)
+    files.source("delete from t")
+    wait_for(lambda: "its deletes are left out" in files.weir.log(), SECONDS, "the warning")
+
+
+@full_scenario
 def flat_delete_is_one_row(files):
     files.source("create table t(id int primary key); insert into t values (1)")
     files.capture({"format": "flat"})

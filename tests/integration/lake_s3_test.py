@@ -196,7 +196,20 @@ def keep_spares_the_object_of_another_writer(lake):
     lake.expect_once()
     store.client.put_object(Bucket=store.bucket, Key=first, Body=b"other")
     lake.add(2)
-    lake.until(lambda: store.keys() == [first, "out/events/0-2.jsonl"], "the second file is deleted")
+    lake.until(lambda: store.keys() == [first, "out/events/0-2.jsonl"], "one file is deleted")
+
+
+@full_scenario
+def keep_spares_the_file_of_another_sink(lake):
+    directory = lake.weir.path("out")
+    lake.start({"path": directory + "/{partition}-{offset}.jsonl", "keep": 1, "roll.records": 1})
+    lake.add(1)
+    lake.until(lambda: lake.committed() == 1, "the first file")
+    assert os.getxattr(directory + "/0-0.jsonl", "user.weir.owner")
+    os.setxattr(directory + "/0-0.jsonl", "user.weir.owner", b"other")
+    lake.add(2)
+    lake.until(lambda: sorted(os.listdir(directory)) == [".weir", "0-0.jsonl", "0-2.jsonl"],
+               "one file is deleted")
 
 
 @scenario

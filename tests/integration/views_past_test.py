@@ -92,7 +92,8 @@ def ddl_without_events(views, other_tables=0):
         create table items (id int primary key, n int, size size) partition by list (id);
         create table first partition of items for values in (1);
         insert into items values (1, 1, 's');
-        create table totals (id int primary key, total int); insert into totals select 1, {total}""")
+        create table totals (id int primary key, total int);
+        insert into totals select 1, {total}""")
     for number in range(other_tables):
         views.source(f"create table other_{number} (id int primary key)")
     view = views.add("both", "id", f"select id, total, {total} as computed from totals")

@@ -9,8 +9,18 @@ namespace {
 
 namespace data = connect::data;
 
-// A table's key may be replaced while its columns stay.
-constexpr std::uint32_t records_per_look = 256;
+// Unwrapped rows of a table do not say which change they are.
+bool is_of_table(const sql::decoded_record& record) {
+    return !record.change.empty() || (record.has_types_header && !record.schema->is_of_transform());
+}
+
+bool has_members(const data::value& key, const std::vector<std::string>& names) {
+    if (key.count != names.size()) return false;
+    for (std::size_t at = 0; at < key.count; ++at) {
+        if (data::text(key.of.items[2 * at]) != names[at]) return false;
+    }
+    return true;
+}
 
 bool is_encoded_anew(const data::column_type& type) {
     return type.is_array ||
@@ -21,20 +31,26 @@ bool is_encoded_anew(const data::column_type& type) {
 
 void key_headers::take(const sql::decoded_record& record, sql::value_decoder& decoder,
                        projection& columns, const sql::record_row& row, data::arena& memory) {
-    if (record.row == nullptr ||
-        (records_++ % records_per_look != 0 && topic_ == record.record->topic))
-        return;
-    topic_ = record.record->topic;
+    if (record.row == nullptr) return;
+    const auto* key = is_of_table(record) ? decoder.key_columns(*record.record, memory) : nullptr;
+    const bool is_object = key != nullptr && key->kind == WEIR_MAP;
+    const bool is_same = topic_ == record.record->topic && schema_ == record.schema;
+    if (is_same && is_object && has_members(*key, members_)) return;
+    if (!is_same) {
+        topic_ = record.record->topic;
+        schema_ = record.schema;
+    }
+    members_.clear();
     types_.clear();
     computed_.clear();
-    const auto* key = decoder.key_columns(*record.record, memory);
-    if (key == nullptr || key->kind != WEIR_MAP) return;
+    if (!is_object) return;
     const bool has_types =
         record.schema && !record.is_of_view && !record.record->key->starts_with(R"({"schema":)");
     data::row_types types{.is_exact = has_types && record.schema->is_exact};
     bool needs_types = false;
     for (std::size_t at = 0; at < key->count; ++at) {
         auto& member = types.columns.emplace_back(std::string(data::text(key->of.items[2 * at])));
+        members_.push_back(member.name);
         const auto output = std::ranges::find(columns.columns(), member.name, &output_column::name);
         if (output == columns.columns().end()) continue;
         if (!output->value.is_column ||
@@ -50,11 +66,12 @@ void key_headers::take(const sql::decoded_record& record, sql::value_decoder& de
 }
 
 header_list key_headers::added_to(header_list headers, const sql::decoded_record& record,
-                                  data::arena& memory) const {
+                                  bool is_event, data::arena& memory) const {
     for (const auto& each : record.record->headers) {
         if (data::is_key_header(each.key)) headers = with_header(headers, each, memory);
     }
-    if (!types_.empty())
+    if (topic_ != record.record->topic) return headers;
+    if (!types_.empty() && !is_event)
         headers = with_header(headers, {data::key_types_header, memory.copy(types_)}, memory);
     for (const auto& each : computed_)
         headers = with_header(headers, {data::computed_key_header, memory.copy(each)}, memory);

@@ -10,15 +10,19 @@ namespace weir::transforms::streams {
 
 class key_headers {
   public:
-    // Call it for each change, before added_to().
+    // Call it for each record, before added_to().
     void take(const sql::decoded_record& record, sql::value_decoder& decoder, projection& columns,
               const sql::record_row& row, connect::data::arena& memory);
-    header_list added_to(header_list headers, const sql::decoded_record& record,
+    // An event keeps the encoding of its input, so it needs no types.
+    header_list added_to(header_list headers, const sql::decoded_record& record, bool is_event,
                          connect::data::arena& memory) const;
 
   private:
+    // Of the latest row, which the rest describes.
     std::string topic_;
-    std::uint32_t records_ = 0;
+    sql::schema_pointer schema_;
+    std::vector<std::string> members_;
+
     std::string types_;  // empty: not needed
     std::vector<std::string> computed_;
 };

@@ -28,6 +28,7 @@ struct statement {
     plan_result untyped;
     std::map<sql::schema_pointer, plan_result> typed = {};
     sql::schema_pointer last_schema = {};  // of the last row
+    key_headers keys = {};
 };
 
 std::vector<const sql::record_row*> rows_of(const statement& of) {
@@ -276,7 +277,7 @@ class sql_transform final : public data::stream_transform, public data::row_retr
         if (const auto& misfit = (*plan)->avro_misfit(); misfit && input.record.row != nullptr)
             return run_unbound(of, *misfit, input);
         const auto first = input.out.size();
-        if (auto done = (*plan)->apply(input); !done)
+        if (auto done = (*plan)->apply(input, of.keys); !done)
             return std::unexpected(data::stream_error{{done.error().at, done.error().text}});
         for (auto& each : std::span(input.out).subspan(first)) {
             if (each.topic.empty()) each.topic = of.syntax.into;

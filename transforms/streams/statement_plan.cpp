@@ -147,13 +147,13 @@ void statement_plan::add_types(const plan_input& input, topic_record& into) cons
                         : projection_.key_part() != nullptr || may_replace_row(record)
                             ? upsert_types_
                             : insert_types_;
-    if (is_view) add_key_headers(input, into);
     if (!types.empty()) into.headers = with_types(into.headers, types, memory);
 }
 
 void statement_plan::add_key_headers(const plan_input& input, topic_record& into) const {
     if (projection_.key_part() == nullptr)
-        into.headers = key_headers_.added_to(into.headers, input.record, input.in.memory);
+        into.headers = key_headers_->added_to(into.headers, input.record, events_.has_value(),
+                                              input.in.memory);
 }
 
 // Key, time and headers pass through; the types header describes the input only.
@@ -173,7 +173,8 @@ void statement_plan::inherit(const plan_input& input) {
     }
 }
 
-result<void> statement_plan::apply(const plan_input& input) {
+result<void> statement_plan::apply(const plan_input& input, key_headers& keys) {
+    key_headers_ = &keys;
     const auto& record = input.record;
     inherit(input);
     former_.clear();
@@ -192,14 +193,14 @@ result<void> statement_plan::apply(const plan_input& input) {
                        "truncate on");
         return {};
     }
+    if (!is_log_ && !copies_value_ && projection_.key_part() == nullptr)
+        keys.take(record, input.decoder, projection_, row(), input.in.memory);
     if (is_log_ || (!removes && record.change.empty())) return write_rows(input);
     if (clock_at_) [[unlikely]]
         row().warn(*std::exchange(clock_at_, std::nullopt),
                    "a row is compared with the clock only when it changes, so it does not leave "
                    "the output as time passes; for that, set stateful = true");
     if (record.row != nullptr) targets_check_.take(record, input.decoder, input.in.memory);
-    if (!events_ && !copies_value_)
-        key_headers_.take(record, input.decoder, projection_, row(), input.in.memory);
     const auto first = input.out.size();
     auto done = removes || may_replace_row(record) ? write_change(input) : write_rows(input);
     if (input.out.size() > first + 1 && !events_)
@@ -228,6 +229,11 @@ result<void> statement_plan::write_change(const plan_input& input) {
     // The row has left the view. It was most likely written where it would be written now.
     if (done && target_is_unknown_ && !removes && input.out.size() == first)
         done = find_former_rows(input, record.row, row_trust::none);
+    if (record.change == "d" && !record.record->key && !events_ &&
+        projection_.key_part() == nullptr)
+        row().warn(-1,
+                   "the table has no key, so its deletes are left out and each update adds a row; "
+                   "select a key with AS _key, or set format = \"debezium\"");
     if (done) retract(input, first);
     return done;
 }
@@ -239,6 +245,7 @@ result<void> statement_plan::write_rows(const plan_input& input) {
         if (auto set = projection_.set_details(row, input.in, made); !set) return set;
         if (input.in.memory.size_bytes() > result_bytes_max)
             return refuse(-1, "the results of one record need more than 1 GiB");
+        add_key_headers(input, made);
         if (events_) return write_event(input, row, made);
         add_types(input, made);
         return projection_.set_value(row, input.in, made);

@@ -24,7 +24,8 @@ class statement_plan {
                                                         const data::stream_definition& options);
 
     // Results for the statement's own topic have an empty one.
-    result<void> apply(const plan_input& input);
+    // `keys` is that of the statement, because a tombstone has another plan than its row.
+    result<void> apply(const plan_input& input, key_headers& keys);
     sql::record_row& row() const { return source_->row(); }
     bool is_log() const { return is_log_; }
     // Replaces the results from `first` on by tombstones of their rows.
@@ -63,7 +64,6 @@ class statement_plan {
     std::unique_ptr<sql::row_source> source_;
     projection projection_;
     target_check targets_check_;
-    key_headers key_headers_;
     std::optional<event_format> events_;
     std::optional<sql::problem> avro_misfit_;
     bool is_log_ = false;          // it reads _op or _before: each change is a row
@@ -76,6 +76,7 @@ class statement_plan {
     std::string removal_types_;
     // Of the record at hand.
     topic_record inherited_;
+    const key_headers* key_headers_ = nullptr;
     const json* key_row_ = nullptr;
     bool target_is_unknown_ = false;
     std::vector<former_row> former_;

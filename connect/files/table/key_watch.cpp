@@ -8,7 +8,8 @@ bool key_watch::samples(const weir_schema* schema) {
     constexpr std::uint64_t first_rows = 100;
     constexpr std::uint64_t sample_every = 256;
     if (std::exchange(schema_, schema) != schema) rows_ = 0;
-    return ++rows_ <= first_rows || rows_ % sample_every == 0;
+    ++rows_;
+    return rows_ <= first_rows || rows_ % sample_every == 0;
 }
 
 bool key_watch::compare(const weir_value& key, const weir_value& row, const column_plan& plan) {

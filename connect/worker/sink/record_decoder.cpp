@@ -345,9 +345,16 @@ record_decoder::decoded record_decoder::transformed(const kafka::message& from,
 
 // A sink that finds rows by their keys would write the key's member in place of the column.
 record_decoder::decoded record_decoder::checked_key(const weir_record& record) {
-    if (computed_keys_.empty() || key_.form != WEIR_FORM_ROWS || value_.form != WEIR_FORM_ROWS ||
-        !pipeline::writes_input_key(*setup_.component, true))
-        return record;
+    if (computed_keys_.empty() && key_types_.empty()) return record;
+    if (key_.form != WEIR_FORM_ROWS || value_.form != WEIR_FORM_ROWS) return record;
+    const data::row_form value(record.value);
+    const auto& sink = *setup_.component;
+    if (!pipeline::writes_key_members(sink, value.is_of_view() || value.is_event())) return record;
+    if (!key_types_.empty() && !sink.smt.empty() &&
+        data::row_form(record.key).row().schema == nullptr)
+        return failure(key_,
+                       "a step has changed the key of a result of SQL, so the units of its times "
+                       "and decimals are unknown; select the key in SQL with AS _key");
     for (const auto name : computed_keys_) {
         const auto* in_key = data::find_field(data::row_form(record.key).row(), name);
         const auto* in_row = data::find_field(data::row_form(record.value).row(), name);

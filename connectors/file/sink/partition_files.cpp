@@ -194,7 +194,16 @@ result<std::unique_ptr<writable>> partition_files::begin(const begun_file& file)
             return std::unexpected(done.error());
         begun_.push_back(file);
     }
-    return disk_.open(progress_of(file.bucket, file.first), {.empty = true});
+    const auto path = progress_of(file.bucket, file.first);
+    auto opened = disk_.open(path, {.empty = true});
+    if (opened) disk_.set_owner(path, owner_mark());
+    return opened;
+}
+
+// A file without a mark may be of an earlier release.
+result<> partition_files::remove(const finished_file& file) {
+    const auto owner = disk_.owner_of(place_of(file));
+    return owner.empty() || owner == owner_mark() ? disk_.remove(place_of(file)) : result<>();
 }
 
 result<> partition_files::finish(const finished_file& given) {

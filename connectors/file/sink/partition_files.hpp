@@ -26,7 +26,7 @@ class partition_files final : public partition_store {
   private:
     result<bool> has_index() override { return disk_.exists(index_stem_ + ".index"); }
     result<> write_index() override;
-    result<> remove(const finished_file& file) override { return disk_.remove(place_of(file)); }
+    result<> remove(const finished_file& file) override;
 
     std::string progress_of(std::string_view bucket, std::int64_t first) const;
     void choose_name(finished_file& file);

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/text/java_hash.hpp"
 #include "connect/sdk/format_version.hpp"
 #include "connectors/file/sink/bucket_writer.hpp"
 
@@ -179,11 +178,6 @@ result<> partition_objects::release(std::int64_t committed) {
     return write_index();
 }
 
-std::string partition_objects::owner_mark() const {
-    return std::to_string(base::java_hash(key_)) + '-';
-}
-
-// A reader may have removed the object, and another sink may have taken its name since.
 result<> partition_objects::remove(const finished_file& file) {
     const auto found = store_.head(place_of(file));
     if (!found) return std::unexpected(found.error());

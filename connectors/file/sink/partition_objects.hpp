@@ -47,8 +47,6 @@ class partition_objects final : public partition_store {
     result<> send_full_parts(object_upload& file);
     result<partition_index> read_index();
     result<partition_index> take_index();
-    // Begins the token of each of its objects.
-    std::string owner_mark() const;
     result<> recover(const std::vector<listed_upload>& uploads);
     partition_index object_index();
 

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/text/java_hash.hpp"
+
 namespace weir::connectors::file::sink {
 
 partition_store::partition_store(const sink_options& options, std::string directory,
@@ -64,6 +66,11 @@ void partition_store::prune(std::int64_t below) {
 std::vector<finished_file> partition_store::finished_of(const std::string& bucket) const {
     const auto found = before_.find(bucket);
     return found == before_.end() ? std::vector<finished_file>() : found->second;
+}
+
+// Without the directory, which may be moved.
+std::string partition_store::owner_mark() const {
+    return std::to_string(base::java_hash(index_stem_.substr(directory_.size()))) + '-';
 }
 
 result<> partition_store::remove_oldest() {

@@ -65,6 +65,9 @@ class partition_store {
     std::string take_notice() { return std::exchange(notice_, {}); }
 
   protected:
+    // A reader may remove a file, and another sink may then take its name. `keep` deletes only the
+    // files with this mark.
+    std::string owner_mark() const;
     // `options` outlives it. `directory` begins the path of every file.
     partition_store(const sink_options& options, std::string directory, std::string topic,
                     std::int32_t partition);

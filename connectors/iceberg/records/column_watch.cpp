@@ -69,10 +69,12 @@ result<> check_exclusions(run_context& context, const wanted_table& wanted,
     for (const auto& each : wanted.columns) {
         const auto& name = row.written.emplace_back(row.columns.emplace_back(each.is.name));
         if (context.options.excludes(topic, name)) {
-            context.warn_once("excluded key " + topic + name,
-                              "field.exclude.list has " + name +
-                                  ", but it is in the key of topic " + topic +
-                                  ", so it is written");
+            context.warn_once("excluded key " + name,
+                              std::string("field.exclude.list has ")
+                                  .append(name)
+                                  .append(", but it is in the key of topic ")
+                                  .append(topic)
+                                  .append(", so it is written"));
             continue;
         }
         // As in TABLE.COLUMN, or with a pattern or the table's name in place of the topic.
@@ -83,8 +85,12 @@ result<> check_exclusions(run_context& context, const wanted_table& wanted,
             return topic.ends_with('.' + place) || connect::cdc::resembles_topic(place, topic);
         };
         if (const auto found = std::ranges::find_if(entries, is_misplaced); found != entries.end())
-            return refuse("field.exclude.list has " + *found + ", which does not apply; write " +
-                          topic + ":" + name);
+            return refuse(std::string("field.exclude.list has ")
+                              .append(*found)
+                              .append(", which does not apply; write ")
+                              .append(topic)
+                              .append(":")
+                              .append(name));
     }
     const auto reason = connect::cdc::find_misspelt_exclusion(entries, row);
     return reason.empty() ? result<>() : refuse(reason);

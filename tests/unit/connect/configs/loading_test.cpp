@@ -205,12 +205,12 @@ TEST(component_graph, finds_a_view_or_copy_whose_input_nothing_writes) {
     put({.kind = component_kind::sink, .name = "archive", .type = "file", .from = {"db.a"}});
     put({.kind = component_kind::sink,
          .name = "copy",
-         .traits = {.keeps_tables = true},
+         .traits = {.keeps_tables = true, .keeps_rows = true},
          .from = {"db.*"}});
     EXPECT_EQ(stale(), "");
     put({.kind = component_kind::sink,
          .name = "copy",
-         .traits = {.keeps_tables = true},
+         .traits = {.keeps_tables = true, .keeps_rows = true},
          .from = {"db.b", "*.a"}});
     EXPECT_EQ(stale(), "sink.copy reads the topic db.a");
     graph.erase("copy");

@@ -7,6 +7,6 @@ namespace weir::connect::pipeline {
 
 inline constexpr plugin::connector_traits capture_traits = {.captures_database = true,
                                                             .topic_option = "topic"};
-inline constexpr plugin::connector_traits copy_traits = {.keeps_tables = true};
+inline constexpr plugin::connector_traits copy_traits = {.keeps_tables = true, .keeps_rows = true};
 
 }  // namespace weir::connect::pipeline
