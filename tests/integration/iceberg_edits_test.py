@@ -36,14 +36,30 @@ def keys_that_would_be_rounded(lake):
     lake.capture({"numeric": "double"})
     lake.until(lambda: len(lake.rows("t") or ()) == 2, "the load")
     lake.source("insert into t values (9007199254740993, 3)")
-    assert "too precise for a key" in lake.failure()
+    assert "too precise for that type" in lake.failure()
 
 
 @full_scenario
 def timestamp_key_in_a_date_column(lake):
     lake.source("create table t (id timestamp primary key); insert into t values (now())")
     lake.capture({"schema": "id date"})
-    assert "too precise for a key" in lake.failure()
+    assert "too precise for that type" in lake.failure()
+
+
+@full_scenario
+def values_that_the_first_type_would_cut(lake):
+    lake.source("""create table t (id int primary key, d date, r real, z int);
+        insert into t values (1, '2024-01-01', 1.5, 1)""")
+    lake.capture({"primary.key.mode": "record_key", "table": "public.t", "dlq": "dead"},
+                 {"format": "flat", "snapshot.repair": False})
+    lake.until(lambda: lake.rows("t"), "the load")
+    lake.source("""alter table t alter id type text, alter d type timestamp,
+            alter r type numeric(12, 2), alter z type text;
+        insert into t values ('01', null, null, null), ('3', '2024-01-02 10:30', null, null),
+            ('4', null, 1234567.89, null), ('5', null, null, '00710'), ('6', null, 2.5, '7')""")
+    lake.until(lambda: len(lake.rows("t")) > 1, "the last row")
+    assert sorted((each["id"], each["r"], each["z"]) for each in lake.rows("t")) == [
+        (1, 1.5, 1), (6, 2.5, 7)]
 
 
 @scenario

@@ -264,6 +264,28 @@ def delete_that_no_column_identifies(files):
     wait_for(lambda: "the delete would match no row" in files.weir.log(), SECONDS, "the error")
 
 
+@full_scenario
+def deletes_that_a_schema_would_hide(files):
+    files.source("create table t(id int, day date, name text, primary key (id, day));"
+                 "insert into t values (1, '2026-01-01', 'a')")
+    unwrap = {"type": "ExtractNewRecordState"}
+    rewrite = {**unwrap, "delete.tombstone.handling.mode": "rewrite"}
+    whole = "id int, day date, _op text"
+    sinks = {"half": ({"schema": "id int, _op text"}, "the delete would match no row"),
+             "marked": ({"schema": whole, "smt": [rewrite]}, "__deleted text"),
+             "first": ({"schema": whole, "smt": [unwrap]}, "the delete would match no row")}
+    files.capture(more="".join(files.files({
+        "path": f"{{directory}}/out/{name}/{{partition}}-{{offset}}.parquet", **options
+    }).replace(".lake", "." + name) for name, (options, _) in sinks.items()))
+    for name in sinks:
+        files.rows(name, 1)
+    files.weir.stop()
+    files.weir.start()
+    files.source("delete from t")
+    for name, (_, text) in sinks.items():
+        wait_for(lambda n=name, t=text: t in files.weir.trace(n), SECONDS, name)
+
+
 @scenario
 def line_that_is_not_utf8(files):
     log = files.weir.path("in.log")

@@ -17,6 +17,9 @@ using origin = column_origin;
 // Records whose names never repeat must not widen the files without end.
 constexpr std::size_t carried_columns_max = 2000;
 constexpr std::size_t warnings_max = 1000;
+constexpr std::string_view unmatched_delete =
+    "the delete would match no row, because the columns lack a member of its key, or have other "
+    "values or encodings; add \"_key text\" to schema, and mask the key if it is secret";
 
 enum class record_kind : std::uint8_t {
     text,       // not a JSON object
@@ -37,6 +40,14 @@ record_kind kind_of(const data::row_form& form) {
     if (form.is_event() || form.is_of_view()) return record_kind::change;
     if (form.row().schema != nullptr) return record_kind::row;
     return form.is_text() ? record_kind::text : record_kind::untyped;
+}
+
+// ExtractNewRecordState can rewrite a delete to such a row.
+bool is_marked_deleted(const weir_value& row) {
+    const auto* mark = data::find_field(row, "__deleted");
+    return mark != nullptr &&
+           (mark->kind == WEIR_BOOLEAN ? mark->of.integer != 0
+                                       : mark->kind == WEIR_STRING && data::text(*mark) == "true");
 }
 
 std::string_view key_bytes(const weir_record& record) {
@@ -154,6 +165,26 @@ bool record_table::hides_unchanged(const table_layout& layout) {
                   "; add \"_unchanged text[]\" to schema";
         return std::ranges::find(layout.columns, name, &column::name) != layout.columns.end();
     });
+}
+
+// Whether the columns of `schema` would not say that a row was deleted, or which one.
+bool record_table::hides_delete(const weir_record& record, const record_shape& shape,
+                                const table_layout& layout) {
+    const data::row_form form(record.value);
+    if (shape.kind == record_kind::row || shape.kind == record_kind::untyped) {
+        if (layout.has(origin::value) || (form.op() == 'd' && layout.has(origin::operation)) ||
+            !is_marked_deleted(form.row()))
+            return false;
+        reason_ = "a delete would look like a row; add \"__deleted text\" to schema";
+        return std::ranges::count(layout.columns, "__deleted", &column::name) == 0;
+    }
+    const bool is_tombstone = form.is_absent() && layout.has(origin::operation);
+    if (layout.has(origin::key) || key_bytes(record).empty() ||
+        !(is_tombstone || (shape.kind == record_kind::removal && !layout.has(origin::value))))
+        return false;
+    reason_ = unmatched_delete;
+    return !has_key_columns(key_bytes(record), layout, !is_tombstone) ||
+           (is_tombstone && state_of(record).keys.hides_any());
 }
 
 bool record_table::skips(const weir_record& record) {
@@ -395,20 +426,16 @@ record_table::verdict record_table::append(const weir_record& record, file_colum
     if (shape.kind <= record_kind::change && columns.layout.has(origin::operation) &&
         (!has_key || watch.samples(shape.schema)))
         compare_with_key(record, row, plan);
+    if (options_.schema && hides_delete(record, shape, columns.layout)) return verdict::bad;
     // The members of a tombstone's key are a convenience, and may have other types than the row's.
     // Without _op, they would look like an update.
     const bool shows_key = form.is_absent() && columns.layout.has(origin::operation);
-    if (shows_key && !has_key && !key_bytes(record).empty() &&
-        (watch.hides_any() || !has_key_columns(key_bytes(record), columns.layout))) {
-        reason_ =
-            "the delete would match no row, because the columns lack a member of its key, or "
-            "have other values or encodings; add \"_key text\" to schema, and mask the key if it "
-            "is secret";
-        return verdict::bad;
-    }
     const auto shown =
         shows_key ? watch.without_hidden(key_object(key_bytes(record), memory_), memory_) : row;
-    if (!try_row(shown) && !(shows_key && try_row(row))) return verdict::bad;
+    if (!try_row(shown)) {
+        if (shows_key && !has_key) reason_ = unmatched_delete;
+        if (!shows_key || !has_key || !try_row(row)) return verdict::bad;
+    }
     ++into.row_count;
     return verdict::added;
 }

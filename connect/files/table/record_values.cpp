@@ -66,10 +66,10 @@ value_source record_source(column_origin from, const column& to, const value_sou
     return out;
 }
 
-bool has_key_columns(std::string_view key, const table_layout& layout) {
+bool has_key_columns(std::string_view key, const table_layout& layout, bool allows_nested) {
     std::vector<json_field> fields;
     return read_key(key, fields) && std::ranges::all_of(fields, [&](const json_field& each) {
-               return !is_nested(each) &&
+               return (allows_nested || !is_nested(each)) &&
                       std::ranges::count(layout.columns, each.name, &column::name) > 0;
            });
 }

@@ -16,8 +16,8 @@ value_source record_source(column_origin from, const column& to, const value_sou
 // The scalar members of a key that is a JSON object, also beside a schema; otherwise null.
 weir_value key_object(std::string_view key, data::arena& memory);
 
-// Whether each member of the key is a scalar that has a column of its name.
-bool has_key_columns(std::string_view key, const table_layout& layout);
+// Whether each member of the key has a column of its name.
+bool has_key_columns(std::string_view key, const table_layout& layout, bool allows_nested);
 // The value's row. For a line that is not UTF-8, it has the bytes, so that they count as unfit.
 weir_value unrepaired_row(const weir_value& value, data::arena& memory);
 

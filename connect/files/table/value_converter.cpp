@@ -135,6 +135,13 @@ std::string significant_digits(std::string_view number) {
     return out.erase(0, out.find_first_not_of('0'));
 }
 
+// Without a plus sign or leading zeros, as in a postal code.
+bool is_plain_number(std::string_view text) {
+    if (text.starts_with('-')) text.remove_prefix(1);
+    return !text.starts_with('+') &&
+           !(text.size() > 1 && text[0] == '0' && base::is_digit(text[1]));
+}
+
 template <class Real>
 bool survives_as(std::string_view number) {
     std::array<char, 40> room{};
@@ -148,7 +155,10 @@ bool survives_as(std::string_view number) {
 
 bool value_converter::loses_digits(const weir_value& value, const value_source& from,
                                    const column& to) {
-    why_ = "is too precise for a key of that type; choose another in schema or numeric";
+    why_ = "is too precise for that type; choose another in schema or numeric";
+    if (is_number(to) && value.kind == WEIR_STRING && is_one_of(from.is, "s?") &&
+        !is_plain_number(data::text(value)))
+        return true;
     if (to.kind == column_kind::date)
         return is_one_of(from.is, "PQRz") ||
                (value.kind == WEIR_STRING && !is_one_of(from.is, "d") &&

@@ -20,8 +20,8 @@ class value_converter {
     // Appends the value, which is not null, as leaf_values::values has it.
     value_fit append(const weir_value& value, const value_source& from, const column& to,
                      std::string& out);
-    // Whether a float or a date column may have one value for this one and others, so that it is no
-    // key. Call it after append() has returned `exact`.
+    // Whether a number or a date column may have one value for this one and others. Call it after
+    // append() has returned `exact`.
     bool loses_digits(const weir_value& value, const value_source& from, const column& to);
     // After another result than `exact`, as in "the value is infinite".
     std::string_view why() const { return why_; }

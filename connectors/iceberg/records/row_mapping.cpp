@@ -37,9 +37,11 @@ row_mapping::row_mapping(record_shape shape, table& target, run_context& context
       columns_(target.columns()) {
     const auto& is = shape_.is;
     value_source row;
+    std::vector<column> own_columns;
     if (is.row != nullptr) {
         auto described = describe_row(*is.row, context.options.columns.numeric);
         row = std::move(described.fields.source);
+        own_columns = std::move(described.fields.is.children);
         for (const auto& name : described.unlimited_numerics) {
             const auto stored = std::ranges::find(columns_, name, &column::name);
             if (stored != columns_.end() && stored->kind == column_kind::string &&
@@ -54,6 +56,7 @@ row_mapping::row_mapping(record_shape shape, table& target, run_context& context
             is.row == nullptr ? ""
                               : data::parameter_of(*is.row, data::placeholder_hint).value_or(""));
     plan_columns(row, topic);
+    if (!context.options.columns.schema) find_retyped(own_columns);
     if (is.row == nullptr) add_mapped_names(*target.metadata());
     plan_key(row, target);
     // Several rows of a captured table may have a null in the columns of its key.
@@ -124,6 +127,15 @@ void row_mapping::plan_columns(const value_source& row, std::string_view topic) 
         refusal_ = "the table has no key and no column of the event's row";
 }
 
+// The column of a log keeps its type, so it may not hold what later records have.
+void row_mapping::find_retyped(const std::vector<column>& own_columns) {
+    for (auto& each : entries_) {
+        const auto own = std::ranges::find(own_columns, each.plan.to->name, &column::name);
+        each.is_retyped = own != own_columns.end() && own->kind != each.plan.to->kind &&
+                          each.plan.from.is != encoding::untyped;
+    }
+}
+
 // Connect's sink also finds a member by these names.
 void row_mapping::add_mapped_names(const table_metadata& table) {
     const auto mapping =
@@ -178,13 +190,13 @@ std::span<sink_cell> row_mapping::empty_row(data::arena& memory) {
 }
 
 void row_mapping::set(const weir_record& record, const column_plan& plan, const weir_value& value,
-                      bool is_key, sink_cell& cell, data::arena& memory) {
-    const auto fit = is_key ? maker_.make_key(plan, value, memory, cell)
-                            : maker_.make(plan, value, memory, cell);
+                      bool is_strict, sink_cell& cell, data::arena& memory) {
+    const auto fit = is_strict ? maker_.make_exact(plan, value, memory, cell)
+                               : maker_.make(plan, value, memory, cell);
     if (fit == value_fit::exact) return;
     const auto subject = "column " + base::json::quoted(plan.to->name) + " (" +
                          type_name(*plan.to) + ") " + std::string(maker_.why());
-    if (fit == value_fit::invalid || is_key || context_.options.columns.rejects_unfit) {
+    if (fit == value_fit::invalid || is_strict || context_.options.columns.rejects_unfit) {
         error_ = "the value for " + subject;
         return;
     }
@@ -216,7 +228,7 @@ void row_mapping::set_members(const weir_record& record, const weir_value& objec
                               : may_be_unchanged && placeholder_->matches(*member))
             row[index].is = cell_state::unchanged;
         else if (member != nullptr)
-            set(record, each.plan, *member, each.is_key, row[index], memory);
+            set(record, each.plan, *member, each.is_key || each.is_retyped, row[index], memory);
         each.was_found |= member != nullptr;
     }
 }

@@ -39,6 +39,7 @@ class row_mapping {
         bool is_written = false;
         bool is_omitted = false;  // an unchanged TOAST value
         bool is_key = false;
+        bool is_retyped = false;  // the record has another type than the column
         bool was_found = false;
         std::size_t hint = 0;
         std::vector<std::string> other_names = {};
@@ -50,6 +51,7 @@ class row_mapping {
     };
 
     void plan_columns(const value_source& row, std::string_view topic);
+    void find_retyped(const std::vector<column>& own_columns);
     void add_mapped_names(const table_metadata& table);
     void plan_key(const value_source& row, table& target);
     std::span<sink_cell> empty_row(data::arena& memory);
@@ -57,7 +59,7 @@ class row_mapping {
                      std::span<sink_cell> row, data::arena& memory);
     void set_key(const weir_record& record, std::span<sink_cell> row, data::arena& memory);
     void set(const weir_record& record, const column_plan& plan, const weir_value& value,
-             bool is_key, sink_cell& cell, data::arena& memory);
+             bool is_strict, sink_cell& cell, data::arena& memory);
     mapped finished(std::span<sink_cell> row) const;
 
     record_shape shape_;

@@ -46,8 +46,8 @@ value_fit cell_maker::make(const column_plan& plan, const weir_value& value, dat
     return fit;
 }
 
-value_fit cell_maker::make_key(const column_plan& plan, const weir_value& value,
-                               data::arena& memory, sink_cell& out) {
+value_fit cell_maker::make_exact(const column_plan& plan, const weir_value& value,
+                                 data::arena& memory, sink_cell& out) {
     const auto fit = make(plan, value, memory, out);
     if (fit != value_fit::exact || data::is_null(value) ||
         !converter_.loses_digits(value, plan.from, *plan.to))

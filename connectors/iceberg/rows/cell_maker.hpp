@@ -15,8 +15,8 @@ class cell_maker {
     value_fit make(const column_plan& plan, const weir_value& value, data::arena& memory,
                    sink_cell& out);
     // The same, but a value that the column cannot tell from others is only `nearest`.
-    value_fit make_key(const column_plan& plan, const weir_value& value, data::arena& memory,
-                       sink_cell& out);
+    value_fit make_exact(const column_plan& plan, const weir_value& value, data::arena& memory,
+                         sink_cell& out);
     // The same for a cell of another type, by way of its text. A struct or map does not convert.
     value_fit convert(sink_cell cell, const column& from, const column& to, data::arena& memory,
                       sink_cell& out);
