@@ -109,8 +109,8 @@ std::expected<std::unique_ptr<converter>, std::string> make_converter(
     const converter_options& options);
 
 // The value in another form, for those who want JSON whatever the converter made (WEIR_FORM_JSON):
-// WEIR_JSON or null. Decimals are numbers, or else in base64. Of `auto`,
-// bytes that are text but for a few are a string with U+FFFD; others are in base64.
+// WEIR_JSON or null. Decimals are numbers, or else in base64. Of `auto`, bytes that are text but
+// for a few are a string with U+FFFD; others are in base64.
 converted<data::value> to_json(const data::value& from, data::arena& memory,
                                bool numeric_decimals = true);
 

@@ -350,20 +350,20 @@ record_decoder::decoded record_decoder::checked_key(const weir_record& record) {
     const data::row_form value(record.value);
     const auto& sink = *setup_.component;
     if (!pipeline::writes_key_members(sink, value.is_of_view() || value.is_event())) return record;
-    if (!key_types_.empty() && !sink.smt.empty() &&
-        data::row_form(record.key).row().schema == nullptr)
+    const data::row_form key(record.key);
+    if (!key_types_.empty() && !sink.smt.empty() && !key.is_text() && key.row().schema == nullptr)
         return failure(key_,
                        "a step has changed the key of a result of SQL, so the units of its times "
                        "and decimals are unknown; select the key in SQL with AS _key");
     for (const auto name : computed_keys_) {
-        const auto* in_key = data::find_field(data::row_form(record.key).row(), name);
-        const auto* in_row = data::find_field(data::row_form(record.value).row(), name);
+        const auto* in_key = data::find_field(key.row(), name);
+        const auto* in_row = data::find_field(value.row(), name);
         if (in_key == nullptr || in_row == nullptr || is_same_scalar(*in_key, *in_row)) continue;
         return failure(
             value_,
             fmt::format("SQL has computed the column \"{}\", but the record's key has its former "
-                        "value, by which "
-                        "the sink finds the row; rename the column, or select a key with AS _key",
+                        "value, by which the sink finds the row; rename the column, or select a "
+                        "key with AS _key",
                         name));
     }
     return record;

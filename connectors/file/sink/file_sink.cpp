@@ -298,7 +298,7 @@ result<> file_sink::begin_reading(partition& of, std::int64_t offset) {
     return of.files->forget();
 }
 
-// That is usual after a crash. But the sink cannot tell it from a reset of its group meanwhile.
+// Records come again after a crash, but the sink cannot tell that from a reset of its group.
 void file_sink::note_skipped(partition& of, std::int64_t offset) {
     ++figures_.skipped_records;
     if (std::exchange(of.has_skipped, true)) return;

@@ -158,10 +158,8 @@ result<found_ledger> read_ledger(const table_metadata& table) {
     if (precedes_sink && !out.ledger.owns_rows)
         out.ledger.problem =
             "it was rolled back to before the sink's first commit, so the sink reads its topics "
-            "from "
-            "their beginning, and repeats the rows that Connect has written from them; if there "
-            "are "
-            "none, remove its property weir.problem";
+            "from their beginning, and repeats the rows that Connect has written from them; if "
+            "there are none, remove its property weir.problem";
     if (!precedes_sink) read = read_progress(*progress, out.ledger);
     if (!read) return std::unexpected(read.error());
     return out;
