@@ -111,8 +111,11 @@ table_outline outline_of(const record_shape& shape, const weir_record& record) {
                 &holder.row().of.items[1];  // the whole key, which its schema may make a number
         std::string type = sample != nullptr && sample->kind == WEIR_JSON ? "numeric" : "text";
         const auto* declared = type_in(key_types, name);
+        // The key types of a result of SQL say nothing about a scalar that the row lacks.
+        const bool is_nested =
+            sample != nullptr && (sample->kind == WEIR_MAP || sample->kind == WEIR_ARRAY);
         if (declared != nullptr &&
-            (declared->is != connect::data::encoding::untyped || !out.is_view))
+            (declared->is != connect::data::encoding::untyped || (is_nested && !out.is_view)))
             type = coarse_type(*declared, false);
         for (const auto& each : record_columns) {
             if (each.first == name) type = each.second;
