@@ -80,7 +80,9 @@ struct record_table::row_plan {
     file_columns* columns = nullptr;
     std::vector<entry> entries;
     std::vector<std::string_view> omitted;
-    std::string refusal;  // why every record of this shape is bad
+    std::string refusal;   // why every record of this shape is bad
+    bool has_key = false;  // the layout has _key
+    bool has_operation = false;
     bool fits = true;
     bool is_used = false;
 };
@@ -295,6 +297,8 @@ record_table::row_plan& record_table::plan_for(const record_shape& shape, file_c
         plan.fits = needed == layout;
     }
     plan.columns = &columns;
+    plan.has_key = layout.has(origin::key);
+    plan.has_operation = layout.has(origin::operation);
     if (plan.fits) plan_columns(shape, columns, plan);
     const auto lacks = [&](std::string_view name) {
         return std::ranges::find(layout.columns, name, &column::name) == layout.columns.end();
@@ -421,20 +425,19 @@ record_table::verdict record_table::append(const weir_record& record, file_colum
     if (hides_unchanged(columns.layout)) return verdict::bad;
     if (!std::exchange(plan.is_used, true)) warn_of_record(record, plan);
     // Without _key, only the key's columns can match a delete, and only they would reveal it.
-    const bool has_key = columns.layout.has(origin::key);
     auto& watch = state_of(record).keys;
-    if (shape.kind <= record_kind::change && columns.layout.has(origin::operation) &&
-        (!has_key || watch.samples(shape.schema)))
+    if (shape.kind <= record_kind::change && plan.has_operation &&
+        (!plan.has_key || watch.samples(shape.schema)))
         compare_with_key(record, row, plan);
     if (options_.schema && hides_delete(record, shape, columns.layout)) return verdict::bad;
     // The members of a tombstone's key are a convenience, and may have other types than the row's.
     // Without _op, they would look like an update.
-    const bool shows_key = form.is_absent() && columns.layout.has(origin::operation);
+    const bool shows_key = form.is_absent() && plan.has_operation;
     const auto shown =
         shows_key ? watch.without_hidden(key_object(key_bytes(record), memory_), memory_) : row;
     if (!try_row(shown)) {
-        if (shows_key && !has_key) reason_ = unmatched_delete;
-        if (!shows_key || !has_key || !try_row(row)) return verdict::bad;
+        if (shows_key && !plan.has_key) reason_ = unmatched_delete;
+        if (!shows_key || !plan.has_key || !try_row(row)) return verdict::bad;
     }
     ++into.row_count;
     return verdict::added;

@@ -14,7 +14,8 @@ void watch_columns(run_context& context, table& target, const std::vector<column
 [[nodiscard]] result<> watch_unwritten(const run_context& context, table& target,
                                        const wanted_table& wanted, const weir_record& record);
 
-// Refuses the columns if field.exclude.list misses one that it is meant for.
+// Fails if an entry of field.exclude.list misspells a column or its topic, because the sink would
+// then write that column. Warns if an entry names a key column, which is always written.
 result<> check_exclusions(run_context& context, const wanted_table& wanted,
                           const std::string& topic, bool is_first_row);
 
