@@ -367,6 +367,17 @@ void record_table::compare_with_key(const weir_record& record, const weir_value&
     }
 }
 
+// A tombstone may come before any row that would show the mask.
+void record_table::suspect_hidden_keys(const weir_record& record) {
+    const auto key = key_object(key_bytes(record), memory_);
+    if (!options_.hides || key.kind != WEIR_MAP) return;
+    const auto members = data::items(key);
+    for (std::size_t at = 0; at < members.size(); at += 2) {
+        const auto name = data::text(members[at]);
+        if (options_.hides(data::view(record.topic), name)) state_of(record).keys.suspect(name);
+    }
+}
+
 void record_table::plan_columns(const record_shape& shape, const file_columns& columns,
                                 row_plan& plan) {
     value_source row;
@@ -429,6 +440,8 @@ record_table::verdict record_table::append(const weir_record& record, file_colum
     if (shape.kind <= record_kind::change && plan.has_operation &&
         (!plan.has_key || watch.samples(shape.schema)))
         compare_with_key(record, row, plan);
+    if (form.is_absent() && !std::exchange(state_of(record).has_tombstone, true))
+        suspect_hidden_keys(record);
     if (options_.schema && hides_delete(record, shape, columns.layout)) return verdict::bad;
     // The members of a tombstone's key are a convenience, and may have other types than the row's.
     // Without _op, they would look like an update.

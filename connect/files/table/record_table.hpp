@@ -55,6 +55,7 @@ class record_table {
         columns_pointer columns;
         const weir_schema* latest_schema = nullptr;
         bool has_complete_row = false;
+        bool has_tombstone = false;
         key_watch keys;
         struct delete_event {
             std::int64_t offset = 0;
@@ -79,6 +80,7 @@ class record_table {
     void warn_of_names(const table_layout& layout);
     void warn_of_record(const weir_record& record, const row_plan& plan);
     void compare_with_key(const weir_record& record, const weir_value& row, const row_plan& plan);
+    void suspect_hidden_keys(const weir_record& record);
     void warn(const std::string& subject, std::string text);
 
     table_options options_;

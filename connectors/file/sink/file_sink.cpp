@@ -82,8 +82,11 @@ file_sink::file_sink(const sdk::host& host, sink_options options, std::unique_pt
       spill_(options_.data_dir),
       now_ms_(clock_()) {
     if (options_.store) bucket_ = std::make_unique<bucket_writer>(host_, options_, spill_);
-    if (options_.table)
-        parquet_ = std::make_unique<parquet_format>(*options_.parquet_library, options_);
+    if (!options_.table) return;
+    options_.table->hides = [this](auto topic, auto member) {
+        return host_.hiding_of(topic, member) != WEIR_FIELD_CLEAR;
+    };
+    parquet_ = std::make_unique<parquet_format>(*options_.parquet_library, options_);
 }
 
 // Files that are not finished stay hidden; who opens the partition next removes them.
