@@ -310,6 +310,9 @@ typedef struct weir_host {
     /* For a sink whose records have lost that field: 1 if an earlier component may have excluded
        it. May be null, or beyond `size`. */
     uint8_t (*may_exclude)(void* context, weir_text topic, weir_text field);
+    /* For a source: 1 if SQL keeps the rows of `topic`, as the source names it, in a view or a
+       copy. May be null, or beyond `size`. */
+    uint8_t (*has_view)(void* context, weir_text topic);
 } weir_host;
 
 /* Reports a problem found by check(). `option` is empty if the problem concerns the whole

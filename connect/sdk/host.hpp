@@ -68,6 +68,11 @@ class host {
         return from_->loses_definitions != nullptr &&
                from_->loses_definitions(from_->context, text(topic)) != 0;
     }
+    // For a source: whether SQL keeps the topic's rows, in a view or a copy.
+    bool has_view(std::string_view topic) const {
+        if (from_ == nullptr || from_->size <= offsetof(weir_host, has_view)) return false;
+        return from_->has_view != nullptr && from_->has_view(from_->context, text(topic)) != 0;
+    }
     // For a sink: what its steps do to a field that it has written. An empty topic is any input.
     weir_field_hiding hiding_of(std::string_view topic, std::string_view field) const {
         const bool has_field = from_ != nullptr && from_->size > offsetof(weir_host, hiding_of);

@@ -262,6 +262,17 @@ def renamed_large_column(views):
 
 
 @full_scenario
+def name_of_a_former_column(views):
+    views.source(ITEMS + "alter table items add m int; update items set m = n + 10")
+    views.capture = {"format": "exact"}
+    views.add("sums", "kind", SUMS)
+    views.run()
+    views.agree()
+    views.commit("alter table items drop n; alter table items rename m to n",
+                 "alter table items drop n, add n int default 7")
+
+
+@full_scenario
 def a_renamed_table_is_a_problem(views):
     views.source(ITEMS)
     views.capture = {"format": "exact"}

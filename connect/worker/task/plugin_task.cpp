@@ -86,7 +86,8 @@ plugin_host::plugin_host(const task_setup& setup)
              .batch_bytes_max = &plugin_host::batch_bytes_max,
              .loses_definitions = &plugin_host::loses_definitions,
              .hiding_of = &plugin_host::hiding_of,
-             .may_exclude = &plugin_host::may_exclude};
+             .may_exclude = &plugin_host::may_exclude,
+             .has_view = &plugin_host::has_view};
 }
 
 void plugin_host::log(void* context, std::uint32_t level, weir_text line) {
@@ -126,18 +127,26 @@ weir_text plugin_host::input_topic(void* context, std::uint64_t index) {
     return index < topics.size() ? topics[index] : weir_text{};
 }
 
-std::uint8_t plugin_host::loses_definitions(void* context, weir_text topic) {
-    const auto* self = static_cast<const plugin_host*>(context);
-    if (!self->component_ || !self->options_ || !self->options_->users_of) return 0;
-    const auto& source = *self->component_;
-    if (source.kind != pipeline::component_kind::source) return 0;
+std::uint8_t plugin_host::has_users(weir_text topic, users_test is_wanted) const {
+    if (!component_ || !options_ || !options_->users_of) return 0;
+    if (component_->kind != pipeline::component_kind::source) return 0;
     // The first pattern is that of the source's own names; the others are those of its routers.
-    auto topics = pipeline::output_patterns(source);
+    auto topics = pipeline::output_patterns(*component_);
     topics.front() = data::view(topic);
-    const auto loses = [&](const std::string& each) {
-        return self->options_->users_of(source.name, each).loses_definitions;
+    const auto has_them = [&](const std::string& each) {
+        return is_wanted(options_->users_of(component_->name, each));
     };
-    return std::ranges::any_of(topics, loses) ? 1 : 0;
+    return std::ranges::any_of(topics, has_them) ? 1 : 0;
+}
+
+std::uint8_t plugin_host::loses_definitions(void* context, weir_text topic) {
+    return static_cast<const plugin_host*>(context)->has_users(
+        topic, [](const pipeline::topic_users& users) { return users.loses_definitions; });
+}
+
+std::uint8_t plugin_host::has_view(void* context, weir_text topic) {
+    return static_cast<const plugin_host*>(context)->has_users(
+        topic, [](const pipeline::topic_users& users) { return !users.view.empty(); });
 }
 
 std::uint8_t plugin_host::hiding_of(void* context, weir_text topic, weir_text field) {

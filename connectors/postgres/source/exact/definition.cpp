@@ -423,17 +423,17 @@ std::string_view reason_to_read(const table_layout& before, const table_definiti
     return {};
 }
 
-std::vector<std::string> redefined_columns(const table_layout& before,
-                                           const table_definition& now) {
-    std::vector<std::string> out;
+redefinition redefined_columns(const table_layout& before, const table_definition& now) {
+    redefinition out;
     if (before.id != now.id) return out;
     for (const auto& each : now.columns) {
         const auto former = number_of_column(before.columns, each.name);
         if (each.number == 0 || former == each.number) continue;
         const bool is_reused =
             former != 0 || std::ranges::count(before.former_names, each.name) > 0;
+        out.reuses_name |= is_reused;
         if (is_reused || each.missing || has_number(before.columns, each.number))
-            out.push_back(each.name);
+            out.columns.push_back(each.name);
     }
     return out;
 }

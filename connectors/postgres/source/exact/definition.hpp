@@ -83,9 +83,13 @@ void adopt_layout(table_layout& layout, const table_definition& now);
 // if it can. The text continues "table NAME ".
 std::string_view reason_to_read(const table_layout& before, const table_definition& now);
 
-// The columns whose values in older rows only the definition shows: renamed ones, and new ones with
-// a default or a former column's name.
-std::vector<std::string> redefined_columns(const table_layout& before, const table_definition& now);
+struct redefinition {
+    // The columns whose values in older rows only the definition shows: renamed ones, and new ones
+    // with a default or a former column's name.
+    std::vector<std::string> columns;
+    bool reuses_name = false;  // older rows have another column under one of these names
+};
+redefinition redefined_columns(const table_layout& before, const table_definition& now);
 // Whether a key column has kept its name, but may be another column with other values.
 bool replaces_key_column(const table_layout& before, const table_definition& now);
 // Whether `now` has a nondeterministic collation that the stream may not have reached.

@@ -109,7 +109,7 @@ class exact_events {
     void describe_former_children(const table_layout& before, table_definition& next);
     void describe_dropped_parents(table_definition& next);
     void note_parent_names(const table_definition& next);
-    void note_redefined(const relation& table, const std::vector<std::string>& columns);
+    void note_redefined(const relation& table, const redefinition& change);
     void adopt(const relation& table, table_definition next, const change_place& place);
     void write_definition(const relation& table, const change_place& place, bool repeats);
     void write_event(const relation& table, const std::string& json, const change_place& place);

@@ -362,13 +362,18 @@ void exact_events::note_parent_names(const table_definition& next) {
 }
 
 // The host knows only the readers of this pipeline, so the others get a header.
-void exact_events::note_redefined(const relation& table, const std::vector<std::string>& columns) {
+void exact_events::note_redefined(const relation& table, const redefinition& change) {
     const auto& options = with_.settings.events;
-    if (!columns.empty() && can_back_fill(table) &&
-        with_.host.loses_definitions(topic_of(table, options)))
-        return owe(table,
-                   "has a renamed column or a new default, which a transform does not pass on");
-    for (const auto& each : columns)
+    if (change.columns.empty()) return;
+    if (can_back_fill(table)) {
+        const auto topic = topic_of(table, options);
+        if (with_.host.loses_definitions(topic))
+            return owe(table,
+                       "has a renamed column or a new default, which a transform does not pass on");
+        if (change.reuses_name && with_.host.has_view(topic))
+            return owe(table, "has a column with the name of a former one, and a view reads it");
+    }
+    for (const auto& each : change.columns)
         state_of(table).layout.redefined += adjusted_name(each, options.field_names) + '\n';
 }
 
