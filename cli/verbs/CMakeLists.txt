@@ -11,7 +11,7 @@ weir_library(weir_verbs
        plugins.cpp running_connect.cpp snapshot.cpp dlq/dlq.cpp dlq/dlq_list.cpp dlq/dlq_replay.cpp
        dlq/dlq_show.cpp dlq/later_records.cpp dlq/replayed_letters.cpp sql/csv_spool.cpp
        sql/operator_query.cpp sql/query_printer.cpp sql/sql.cpp tap/tap.cpp test/test.cpp
-       sql/partitioned_tables.cpp sql/time_travel.cpp sql/truncated_ends.cpp
+       sql/partitioned_tables.cpp sql/time_travel.cpp sql/truncated_ends.cpp numeric_check.cpp
        test/test_run.cpp test/test_types.cpp test/test_view.cpp top/terminal.cpp top/top.cpp
        verify/input_mark.cpp verify/sink_lineage.cpp verify/verify.cpp
   LINK weir_migration weir_pipeline_client weir_server weir_verb_forms weir_worker)

@@ -8,6 +8,7 @@
 #include "cli/client/loading.hpp"
 #include "cli/client/registry_setup.hpp"
 #include "cli/verbs/column_check.hpp"
+#include "cli/verbs/numeric_check.hpp"
 #include "cli/verbs/verbs.hpp"
 #include "config/broker_file.hpp"
 #include "connect/kafka/builtin/security.hpp"
@@ -182,6 +183,7 @@ int check_pipeline(const arguments& given) {
     const bool reachable = asked.connect && read.errors.empty() && !read.result.bootstrap.empty();
     if (reachable) ask_cluster(read, asked.path);
     if (read.errors.empty()) check_registries(read, asked.connect);
+    if (read.errors.empty() && asked.connect) check_numerics(read, loader.connectors());
     if (read.errors.empty()) {
         for (const auto& note : check_columns(read, asked.connect))
             fmt::print(stderr, "note: {}\n", note);

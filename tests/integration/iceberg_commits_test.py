@@ -5,6 +5,7 @@ import contextlib
 import itertools
 import pathlib
 import random
+import re
 import threading
 
 from iceberg_pipeline import READERS, bag, main
@@ -317,6 +318,21 @@ def logins_and_vended_credentials(lake):
     catalog.auth = SigV4(store.secrets, "s3tables")
     lake.reload(lake.pipeline({"auth.type": "aws", "auth.service": "s3tables"}))
     lake.commit("items", "delete from items where id = 2")
+
+
+@scenario
+def check_names_unlimited_numerics(lake):
+    lake.source("""create domain amount as numeric; create domain price as numeric(9, 2);
+        create table t(id int primary key, a numeric, b numeric(38, 2), c numeric(39), d amount,
+            e price, f numeric[], g numeric(5, 1)[], h numeric);
+        create table unread(id numeric primary key)""")
+    for options, columns in (({}, list("acdf")), ({"numeric": "double"}, [])):
+        lake.weir.write(lake.pipeline({"from": ["shop.public.t"], **options},
+                                      {"column.exclude.list": "public.t.h"}))
+        done = weir("check", "--connect", lake.weir.file)
+        assert done.returncode == 0, done
+        named = re.findall(r'lake.numeric: column "(.*?)"', done.stdout)
+        assert named == [f"shop.public.t.{each}" for each in columns], done.stdout
 
 
 @scenario

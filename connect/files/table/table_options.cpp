@@ -1,5 +1,8 @@
 #include "connect/files/table/table_options.hpp"
 
+#include "connect/files/table/record_values.hpp"
+#include "connect/sdk/host_settings.hpp"
+
 namespace weir::connect::files {
 
 void read_column_options(const sdk::settings& from, table_options& into, option_findings& errors,
@@ -11,7 +14,12 @@ void read_column_options(const sdk::settings& from, table_options& into, option_
         into.numeric = *numeric;
     else
         errors.emplace_back("numeric", "must be string, double, or decimal(P,S) with P up to 38");
-    if (!from.has("schema")) return;
+    if (!from.has("schema")) {
+        if (into.numeric.kind != column_kind::string) return;
+        for (const auto& each : from.list(sdk::numerics_setting))
+            warnings.emplace_back("numeric", unlimited_numeric_warning(each));
+        return;
+    }
     const auto columns = parse_columns(from.text("schema"), into.numeric);
     if (!columns) return (void)errors.emplace_back("schema", columns.error());
     auto& layout = into.schema.emplace();

@@ -1,13 +1,47 @@
 #include "connectors/postgres/source/check.hpp"
 
+#include "connect/sdk/host_settings.hpp"
 #include "connectors/postgres/database/confined_dsn.hpp"
 #include "connectors/postgres/database/failure.hpp"
+#include "connectors/postgres/source/events/record_names.hpp"
 #include "connectors/postgres/source/open_stream.hpp"
+#include "connectors/postgres/source/publication/publication_plan.hpp"
+#include "connectors/postgres/types/oids.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
 
 using std::string;
+
+bool is_unlimited_numeric(const column& field, const type_map& types) {
+    constexpr int precision_max = 38;
+    auto id = field.type;
+    auto modifier = field.modifier;
+    for (auto found = types.find(id); found != types.end(); found = types.find(id)) {
+        const auto& is = found->second;
+        if (is.base == 0 && is.element == 0) break;
+        id = is.base != 0 ? is.base : is.element;
+        modifier = std::max(modifier, is.modifier);
+    }
+    const auto digits = numeric_digits_of(modifier);
+    return id == oids::numeric && (!digits || digits->precision > precision_max);
+}
+
+void report_numerics(const source_settings& settings, const server_survey& found, sql_session& on,
+                     sdk::problems& into) {
+    auto events = settings.events;
+    events.database = found.server.database;
+    if (events.format != event_format::exact && events.values.decimal != decimal_mode::precise)
+        return;
+    const auto types = read_types(on).value_or(type_map());
+    const bool via_root = publishes_via_root(settings.publication, found.publication);
+    for (const auto* table : captured_tables(found.tables, via_root)) {
+        for (const auto& each : table->of.columns) {
+            if (is_unlimited_numeric(each, types) && events.columns.captures(table->of, each))
+                into.add(sdk::numerics_setting, topic_of(table->of, events) + " " + each.name);
+        }
+    }
+}
 
 void reach_out(const source_settings& settings, const sdk::settings& given, sdk::problems& into) {
     const string address = given.has("dsn") ? "dsn" : "database.hostname";
@@ -18,6 +52,7 @@ void reach_out(const source_settings& settings, const sdk::settings& given, sdk:
     column_memory columns(settings.events.columns, {});
     const auto found = read_survey(settings, **session, columns);
     if (!found) return into.add("", explain(found.error()));
+    if (given.has(sdk::numerics_setting)) return report_numerics(settings, *found, **session, into);
     for (const auto& each : judge(settings, *found)) {
         const auto& option = each.option == "dsn" ? address : each.option;
         if (each.is_warning)
