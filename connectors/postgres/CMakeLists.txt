@@ -53,6 +53,7 @@ weir_connector(postgres
   source/source_plan.cpp sink/sink_plan.cpp sink/table_notes.cpp sink/other_writers.cpp
   database/table_parts.cpp sink/constraint_keeper.cpp sink/schema_follower.cpp sink/table_tree.cpp
   sink/table_note.cpp sink/table_contents.cpp source/loading_topics.cpp
+  source/partition_lists.cpp
   source/source_offsets.cpp source/backfill_requests.cpp source/signal_performer.cpp
   source/table_follower.cpp source/source_state.cpp
   source/table_reading.cpp types/codec.cpp types/exact_codec.cpp

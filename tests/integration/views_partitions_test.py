@@ -123,6 +123,50 @@ def transaction_that_fills_a_new_partition(views):
     assert total.values() == [{"total": 210}]
 
 
+def moves_behind_a_backlog(views, row_format):
+    views.source(TABLES + """; create table filler(id int primary key);
+        create table ledger(id int primary key, total numeric); insert into ledger values (1, 210);
+        create table payment_5(like payment including all);
+        insert into payment_5 values (1, 5, 90, 'paid')""")
+    views.capture["format"] = row_format
+    gap = views.add("gap", "", """select sum(amount) - (select total from ledger) as gap,
+        (select count(*) from filler) as n from payment""")
+    views.run()
+    views.agree()
+    for move in ("attach partition payment_5 for values from (5) to (6)",
+                 "detach partition payment_5"):
+        views.weir.kill()
+        for _ in range(30):
+            views.source("""insert into filler select g + (select coalesce(max(id), 0) from filler)
+                from generate_series(1, 5000) g""")
+        views.source(f"""alter table payment {move};
+            update ledger set total = (select sum(amount) from payment)""")
+        views.run()
+        views.commit("update ledger set total = total + 1")
+        views.commit("update ledger set total = total - 1")
+    assert {each["gap"] for each in gap.values()} == {0, -1}
+
+
+@scenario
+def partition_moves_behind_a_backlog(views):
+    moves_behind_a_backlog(views, "exact")
+
+
+@full_scenario
+def partition_moves_behind_a_backlog_of_plain_events(views):
+    moves_behind_a_backlog(views, "debezium")
+
+
+@full_scenario
+def snapshot_without_a_stream(views):
+    views.source(TABLES)
+    views.capture["snapshot.mode"] = "initial_only"
+    sums = views.add("sums", "month", SUMS)
+    views.run()
+    views.agree()
+    assert query(views, SUMS, "--as-of", "now") == bag(views.answer(sums))
+
+
 @full_scenario
 def switch_to_the_topic_of_the_parent(views):
     views.source(TABLES)

@@ -225,9 +225,11 @@ text_result<void> time_travel::check_partition_lists() const {
         const auto at = found_.topics.find(topics.front());
         if (at == found_.topics.end()) continue;
         const auto& listed = at->second.cut.head->partitions;
+        const auto& cut = at->second.cut.content;
         if (!listed.contains(table) || listed.at(table) != topics ||
-            std::ranges::binary_search(at->second.cut.content.loading, table))
-            return std::unexpected(table + " had other partitions at the last common cut");
+            std::ranges::binary_search(cut.loading, table) ||
+            std::ranges::binary_search(cut.unsettled, table))
+            return std::unexpected(table + " may have had other partitions at the last common cut");
     }
     return {};
 }

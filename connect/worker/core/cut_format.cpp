@@ -108,6 +108,8 @@ std::string write_cut(const cut& what) {
     append_topics(out, what.loading);
     if (!what.unfinished.empty()) out += R"(],"unfinished":[)";
     append_topics(out, what.unfinished);
+    if (!what.unsettled.empty()) out += R"(],"unsettled":[)";
+    append_topics(out, what.unsettled);
     if (!what.tables.empty()) out += R"(],"tables":[)";
     append_topics(out, what.tables);
     if (!what.unwrapped.changed.empty()) out += R"(],"changed":[)";
@@ -138,6 +140,7 @@ std::expected<cut, cut_error> read_cut(std::string_view text) {
         if (name == "ends") return read_ends(json, out.ends);
         if (name == "loading") return read_topics(json, out.loading);
         if (name == "unfinished") return read_topics(json, out.unfinished);
+        if (name == "unsettled") return read_topics(json, out.unsettled);
         if (name == "tables") return read_topics(json, out.tables);
         if (name == "changed") return read_topics(json, out.unwrapped.changed);
         if (name == "deleted") return read_topics(json, out.unwrapped.deleted);

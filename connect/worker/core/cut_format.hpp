@@ -49,6 +49,7 @@ struct cut {
     topic_list tables = {};   // sorted; results that are tables although they are not compacted
     unwrapped_changes unwrapped = {};
     topic_list unfinished = {};  // sorted; their latest load was stopped or paused
+    topic_list unsettled = {};   // sorted; tables whose list of partitions may be newer than this
     std::int64_t time_us = 0;    // 0: not known
     // Only a transform has these.
     std::string by = {};

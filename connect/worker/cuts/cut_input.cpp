@@ -277,6 +277,11 @@ read_result cut_input::take_cut(const kafka::message& message) {
                 return !is_input(each) && !setup_.component->stream.partitions.contains(each);
             });
         note_tables(record.writer, *cut);
+        // Readers of single partitions need not wait.
+        for (const auto& each : std::exchange(cut->unsettled, {})) {
+            if (setup_.component->stream.partitions.contains(each))
+                core::add_topic(cut->loading, each);
+        }
         record.content = std::move(*cut);
     } else if (cut.error() == core::cut_error::later_version) {
         return std::unexpected(cannot_heal(fmt::format(

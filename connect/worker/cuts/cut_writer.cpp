@@ -89,7 +89,9 @@ void cut_writer::set_unfinished(core::topic_list topics) {
     cut_.unfinished = std::move(topics);
 }
 
-void cut_writer::set_partitions(core::partition_lists lists) {
+void cut_writer::set_partitions(core::partition_lists lists, core::topic_list unsettled) {
+    has_changed_ |= unsettled != cut_.unsettled;
+    cut_.unsettled = std::move(unsettled);
     if (lists == history_.partitions()) return;
     history_.set_partitions(std::move(lists));
     repeat_partitions();

@@ -26,7 +26,7 @@ class cut_writer {
 
     void set_loading(core::topic_list topics);
     void set_unfinished(core::topic_list topics);
-    void set_partitions(core::partition_lists lists);
+    void set_partitions(core::partition_lists lists, core::topic_list unsettled);
     // Writes the lists even if they are empty, to replace those of an earlier run.
     void repeat_partitions() { has_changed_ = are_partitions_due_ = true; }
     void add_table(std::string_view topic);

@@ -88,8 +88,9 @@ void history_writer::add(core::placed_cut cut) {
                                           std::back_inserter(suspects));
     for (const auto& each : suspects)
         core::add_topic(unasked_, each);
-    const bool has_other_lists =
-        now.unfinished != before.unfinished || now.moment.inputs != before.moment.inputs;
+    const bool has_other_lists = now.unfinished != before.unfinished ||
+                                 now.unsettled != before.unsettled ||
+                                 now.moment.inputs != before.moment.inputs;
     if (cut.offset >= 0 && failures_ == 0) core::append_cut_line(lines_, cut);
     now.ends = std::move(before.ends);
     head_.last = std::move(cut);

@@ -343,7 +343,7 @@ void captured_topics::take_load_details(const base::json::value& details) {
         for (const auto& name : routed_names({table}))
             lists[name] = routed.size() == topics.size() ? routed : core::topic_list();
     }
-    cuts_.set_partitions(std::move(lists));
+    cuts_.set_partitions(std::move(lists), routed_names(names_in(details["unsettled"])));
 }
 
 // A table that is not listed yet may turn out to be a new partition of any table.

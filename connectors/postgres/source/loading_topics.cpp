@@ -39,29 +39,6 @@ std::vector<base::json::value> describe_truncates(std::span<const written_trunca
     return out;
 }
 
-// The member `partitions`.
-std::map<std::string, std::set<std::string>> partitions_of(const surveyed_tables& captured,
-                                                           const event_options& names) {
-    std::map<std::string, std::set<std::string>> out;
-    if (captured.via_root) return out;
-    std::map<oid, std::string> parents;
-    for (const auto& each : captured.tables) {
-        if (each.kind == 'p' && each.captured) out[parents[each.of.id] = topic_of(each.of, names)];
-    }
-    std::set<std::string> incomplete;
-    for (const auto& each : captured.tables) {
-        for (const auto& ancestor : each.ancestors) {
-            const auto parent = parents.find(ancestor.id);
-            if (parent == parents.end() || each.kind != 'r') continue;
-            out[parent->second].insert(topic_of(each.of, names));
-            if (!each.captured) incomplete.insert(parent->second);
-        }
-    }
-    for (const auto& each : incomplete)
-        out[each].clear();
-    return out;
-}
-
 }  // namespace
 
 void loading_topics::suspect(std::string topic) {
@@ -127,8 +104,9 @@ bool loading_topics::update() {
         if (!loads_all && lacks_definition(each->name())) untruncated_.push_back(topic);
     }
     loading.merge(read_topics);
-    load_details details = {.unfinished = {unfinished_topics.begin(), unfinished_topics.end()},
-                            .partitions = partitions_of(captured, names)};
+    // A source that has ended has no survey.
+    if (task_.phase != source_phase::ended) are_details_due_ |= partitions_.follow(captured, names);
+    load_details details = {.unfinished = {unfinished_topics.begin(), unfinished_topics.end()}};
     std::ranges::set_intersection(loading, incomplete_topics, std::back_inserter(details.partial));
     are_details_due_ |= std::exchange(load_details_, details) != details;
     std::vector<std::string> list(loading.begin(), loading.end());
@@ -139,6 +117,7 @@ void loading_topics::give(sdk::source_batch& into) {
     update();
     if (!list_) return;
     into.set_loading(*list_);
+    if (task_.events) are_details_due_ |= partitions_.reach(task_.events->reached().at);
     const bool gives_topics = !into.open && !due_topics_.empty();
     const auto truncated =
         task_.writer ? describe_truncates(task_.writer->truncates(), task_.settings, task_.opened)
@@ -155,17 +134,14 @@ void loading_topics::give(sdk::source_batch& into) {
         }
         into.create_topics(given_topics_);
     }
-    auto partitions = base::json::value::object();
-    for (const auto& [parent, topics] : load_details_.partitions)
-        partitions.set(parent, base::json::value::array_of(topics));
-    given_details_ = base::json::value::object(
-                         {{"ids", std::move(ids)},
-                          {"untruncated", base::json::value::array_of(untruncated)},
-                          {"partial", base::json::value::array_of(load_details_.partial)},
-                          {"unfinished", base::json::value::array_of(load_details_.unfinished)},
-                          {"partitions", std::move(partitions)},
-                          {"truncated", base::json::value::array_of(truncated)}})
-                         .dump();
+    auto details = base::json::value::object(
+        {{"ids", std::move(ids)},
+         {"untruncated", base::json::value::array_of(untruncated)},
+         {"partial", base::json::value::array_of(load_details_.partial)},
+         {"unfinished", base::json::value::array_of(load_details_.unfinished)},
+         {"truncated", base::json::value::array_of(truncated)}});
+    partitions_.describe(details);
+    given_details_ = details.dump();
     task_.positions.push_back({sdk::text(sdk::table_details_partition), sdk::text(given_details_)});
 }
 

@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "connectors/postgres/source/partition_lists.hpp"
 #include "connectors/postgres/source/source_state.hpp"
 
 namespace weir::connectors::postgres {
@@ -34,7 +35,6 @@ class loading_topics {
     struct load_details {
         std::vector<std::string> partial = {};
         std::vector<std::string> unfinished = {};
-        std::map<std::string, std::set<std::string>> partitions = {};
 
         bool operator==(const load_details&) const = default;
     };
@@ -44,6 +44,7 @@ class loading_topics {
     source_state& task_;
     std::optional<std::vector<std::string>> list_;
     load_details load_details_;
+    partition_lists partitions_;
     bool are_details_due_ = false;
     bool is_stale_ = false;
     std::string queue_;               // the back-fill's state that list_ reflects

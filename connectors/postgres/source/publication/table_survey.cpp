@@ -256,9 +256,10 @@ database_result<server_survey> read_survey(const source_settings& settings, sql_
                          keep(read_stamp(on, stamped_tables(settings, out.listed)), out.stamp);
     if (!is_read) return std::unexpected(error);
     if (auto read = read_matching(settings, on, out); !read) return std::unexpected(read.error());
-    // Definition events need a WAL position that is not older than the tables.
-    if (settings.events.format == event_format::exact &&
-        !keep(read_visible_end(on, out.server), out.server.now))
+    // Definition events and lists of partitions need a WAL position that is not older than they.
+    const bool needs_position = settings.events.format == event_format::exact ||
+                                std::ranges::count(out.tables, 'p', &table_facts::kind) > 0;
+    if (needs_position && !keep(read_visible_end(on, out.server), out.server.now))
         return std::unexpected(error);
     for (const auto& each : out.listed.tables) {
         if (!settings.signals.is_table(each.schema, each.name)) continue;
