@@ -248,6 +248,33 @@ def masked_key_column_stays_out_of_deletes(files):
 
 
 @scenario
+def first_record_after_a_restart_is_a_tombstone(files):
+    files.source("""create table u(email text primary key, id int);
+        insert into u values ('b@x', 1), ('c@x', 2)""")
+    unwrap = {"type": "ExtractNewRecordState", "delete.tombstone.handling.mode": "tombstone"}
+    listed = {"schema": "email text, _op text"}
+
+    def sink(name, options):
+        path = f"{{directory}}/out/{name}/{{partition}}-{{offset}}.parquet"
+        return files.files({"path": path, **options}).replace("sink.lake", "sink." + name)
+    files.capture(more=component("transform", "hashed", {
+        "sql": 'select md5(email) as email, id from "shop.public.u"', "to": "hashed"}, None)
+        + sink("secret", {**listed, "from": ["hashed"], "tolerance": "all"})
+        + sink("clear", {**listed, "smt": [unwrap]})
+        + sink("nested", {"fields": ["value"], "smt": [unwrap]}))
+    for each in ("secret", "clear", "nested"):
+        files.rows(each, 2)
+    files.weir.stop()
+    files.source("delete from u where id = 1")
+    files.weir.start()
+    assert files.rows("clear", 3)[2] == {"email": "b@x", "_op": "d"}
+    assert "b@x" not in str(files.rows("nested", 3)[2])
+    files.source("insert into u values ('d@x', 3)")
+    assert "@x" not in str(files.rows("secret", 3))
+    assert "the delete would match no row" in files.weir.log()
+
+
+@scenario
 def deletes_after_sql(files):
     files.source("""create table u(email text, at timestamp, id int, primary key (email, at, id));
         insert into u values ('b@x', '2020-01-01 01:02:03', 1)""")

@@ -19,7 +19,8 @@ constexpr std::size_t carried_columns_max = 2000;
 constexpr std::size_t warnings_max = 1000;
 constexpr std::string_view unmatched_delete =
     "the delete would match no row, because the columns lack a member of its key, or have other "
-    "values or encodings; add \"_key text\" to schema, and mask the key if it is secret";
+    "values or encodings, or no row has shown that they agree; "
+    "add \"_key text\" to schema, and mask the key if it is secret";
 
 enum class record_kind : std::uint8_t {
     text,       // not a JSON object
@@ -61,6 +62,7 @@ struct record_table::record_shape {
     record_kind kind = record_kind::untyped;
     bool has_placeholder = false;  // in place of an unchanged TOAST value
     bool is_deletable = false;     // by a tombstone, which readers must be able to match with it
+    bool may_lack_key = false;     // without a row: the files of its topic may have no _key
 
     auto operator<=>(const record_shape&) const = default;
     bool has_row() const { return kind < record_kind::rowless; }
@@ -127,6 +129,7 @@ record_table::record_shape record_table::shape_of(const weir_record& record) {
     const data::row_form form(record.value);
     record_shape out = {form.row().schema, kind_of(form)};
     if (!out.has_row()) out.schema = state_of(record).latest_schema;
+    out.may_lack_key = !out.has_row() && !options_.fields.empty() && !form.is_of_view();
     out.is_deletable = out.kind == record_kind::row && options_.writes_tombstones &&
                        options_.fields.empty() && !data::is_null(record.key);
     // A converter without schemas drops the types of unwrapped rows, but not their placeholders.
@@ -186,7 +189,8 @@ bool record_table::hides_delete(const weir_record& record, const record_shape& s
         return false;
     reason_ = unmatched_delete;
     return !has_key_columns(key_bytes(record), layout, !is_tombstone) ||
-           (is_tombstone && state_of(record).keys.hides_any());
+           (is_tombstone &&
+            state_of(record).keys.hides_any(key_object(key_bytes(record), memory_)));
 }
 
 bool record_table::skips(const weir_record& record) {
@@ -204,6 +208,15 @@ bool record_table::skips(const weir_record& record) {
     const auto last = deletes.find(record.partition);
     return last != deletes.end() && last->second.offset + 1 == record.offset &&
            last->second.key == key_bytes(record);
+}
+
+std::optional<member_names> record_table::shown_keys(const std::string& topic) const {
+    const auto found = topics_.find(topic);
+    return found == topics_.end() ? std::nullopt : found->second.keys.findings();
+}
+
+void record_table::add_shown_keys(const std::string& topic, const member_names& names) {
+    topics_[topic].keys.add_earlier(names);
 }
 
 bool record_table::is_premature(const weir_record& record) {
@@ -250,6 +263,11 @@ table_layout record_table::wanted_layout(const record_shape& shape, const table_
             if (options_.fields.empty()) out.add(std::move(each), origin::member);
         }
     }
+    if (shape.may_lack_key && known == nullptr) {
+        out.add_record_columns(
+            {origin::operation, origin::partition, origin::offset, origin::timestamp});
+        return out;
+    }
     // With `fields`, rows cannot be matched with a tombstone, which then only has a null value.
     const bool is_tombstone =
         !shape.has_row() && known != nullptr && !known->has(origin::operation);
@@ -271,7 +289,7 @@ record_table::columns_pointer record_table::columns_for(const weir_record& recor
     topic.has_complete_row |= is_first_row;
     const bool reorders = is_first_row && options_.separates_topics;
     if (shared && shared->is_guess && shape.kind != record_kind::tombstone) shared = nullptr;
-    const bool is_guess = !shared && shape.kind == record_kind::tombstone;
+    const bool is_guess = !shared && (shape.kind == record_kind::tombstone || shape.may_lack_key);
     if (shared && !reorders && plan_for(shape, *shared).fits) return shared;
     auto layout = wanted_layout(shape, shared ? &shared->layout : nullptr);
     const bool is_replaced = shared && reorders && !shared->layout.has_members();
@@ -367,17 +385,6 @@ void record_table::compare_with_key(const weir_record& record, const weir_value&
     }
 }
 
-// A tombstone may come before any row that would show the mask.
-void record_table::suspect_hidden_keys(const weir_record& record) {
-    const auto key = key_object(key_bytes(record), memory_);
-    if (!options_.hides || key.kind != WEIR_MAP) return;
-    const auto members = data::items(key);
-    for (std::size_t at = 0; at < members.size(); at += 2) {
-        const auto name = data::text(members[at]);
-        if (options_.hides(data::view(record.topic), name)) state_of(record).keys.suspect(name);
-    }
-}
-
 void record_table::plan_columns(const record_shape& shape, const file_columns& columns,
                                 row_plan& plan) {
     value_source row;
@@ -440,8 +447,6 @@ record_table::verdict record_table::append(const weir_record& record, file_colum
     if (shape.kind <= record_kind::change && plan.has_operation &&
         (!plan.has_key || watch.samples(shape.schema)))
         compare_with_key(record, row, plan);
-    if (form.is_absent() && !std::exchange(state_of(record).has_tombstone, true))
-        suspect_hidden_keys(record);
     if (options_.schema && hides_delete(record, shape, columns.layout)) return verdict::bad;
     // The members of a tombstone's key are a convenience, and may have other types than the row's.
     // Without _op, they would look like an update.

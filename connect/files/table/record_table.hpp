@@ -39,6 +39,9 @@ class record_table {
     enum class verdict : std::uint8_t { added, bad, needs_columns };
     // Appends a row unless the verdict is another than `added`.
     verdict append(const weir_record& record, file_columns& columns, column_batch& into);
+    // The key members that tombstones may show, as the rows so far have proved; see key_watch.
+    std::optional<member_names> shown_keys(const std::string& topic) const;
+    void add_shown_keys(const std::string& topic, const member_names& names);
     // Of the last bad record.
     const std::string& reason() const { return reason_; }
 
@@ -55,7 +58,6 @@ class record_table {
         columns_pointer columns;
         const weir_schema* latest_schema = nullptr;
         bool has_complete_row = false;
-        bool has_tombstone = false;
         key_watch keys;
         struct delete_event {
             std::int64_t offset = 0;
@@ -80,7 +82,6 @@ class record_table {
     void warn_of_names(const table_layout& layout);
     void warn_of_record(const weir_record& record, const row_plan& plan);
     void compare_with_key(const weir_record& record, const weir_value& row, const row_plan& plan);
-    void suspect_hidden_keys(const weir_record& record);
     void warn(const std::string& subject, std::string text);
 
     table_options options_;

@@ -1,8 +1,6 @@
 // table_options: how a sink chooses its columns. Pure.
 #pragma once
 
-#include <functional>
-
 #include "connect/files/table/table_layout.hpp"
 #include "connect/sdk/settings.hpp"
 
@@ -15,8 +13,6 @@ struct table_options {
     bool rejects_unfit = false;
     bool writes_tombstones = true;
     bool separates_topics = true;  // false: the files of all topics have the same columns
-    // Whether the sink's steps mask or drop this member of a topic's rows. May be empty.
-    std::function<bool(std::string_view topic, std::string_view member)> hides = {};
 };
 
 // Each has an option and what is wrong with it.

@@ -55,6 +55,7 @@ struct file_sink::slot {
     text_file* text = nullptr;     // `file`, unless that is Parquet
     std::size_t memory_bytes = 0;  // of `file`, when it was last counted
     finished_file range;           // of `file`
+    std::string topic;             // of its first record
     std::int64_t begun_ms = 0;
     std::int64_t touched_ms = 0;
     std::uint64_t used = 0;
@@ -82,11 +83,8 @@ file_sink::file_sink(const sdk::host& host, sink_options options, std::unique_pt
       spill_(options_.data_dir),
       now_ms_(clock_()) {
     if (options_.store) bucket_ = std::make_unique<bucket_writer>(host_, options_, spill_);
-    if (!options_.table) return;
-    options_.table->hides = [this](auto topic, auto member) {
-        return host_.hiding_of(topic, member) != WEIR_FIELD_CLEAR;
-    };
-    parquet_ = std::make_unique<parquet_format>(*options_.parquet_library, options_);
+    if (options_.table)
+        parquet_ = std::make_unique<parquet_format>(*options_.parquet_library, options_);
 }
 
 // Files that are not finished stay hidden; who opens the partition next removes them.
@@ -127,6 +125,10 @@ result<> file_sink::open_store(partition& of, std::int64_t start) {
 }
 
 file_sink::partition* file_sink::add_partition(std::unique_ptr<partition> made) {
+    if (parquet_ && made->files) {
+        for (const auto& [topic, names] : made->files->shown_keys())
+            parquet_->table.add_shown_keys(topic, names);
+    }
     auto& place = partitions_[{made->number, made->topic}];
     place = std::move(made);
     return place.get();
@@ -390,6 +392,7 @@ result<> file_sink::begin(slot& of, const weir_record& first) {
             of.text->rows().set_columns(std::exchange(of.owner->next_columns, {}));
     }
     of.range = {first.offset, first.offset, time_of(first), of.name};
+    of.topic = sdk::view(first.topic);
     of.begun_ms = now_ms_;
     of.touched_ms = now_ms_;
     of.due = false;
@@ -419,6 +422,8 @@ result<> file_sink::finish(slot& of) {
     report_left_out(of);
     if (of.owner != nullptr) {
         auto& files = *of.owner->files;
+        if (auto names = parquet_ ? parquet_->table.shown_keys(of.topic) : std::nullopt)
+            files.set_shown_keys(of.topic, std::move(*names));
         if (const auto done = files.finish(of.range); !done) return done;
         if (const auto notice = files.take_notice(); !notice.empty()) host_.warn(notice);
         ++figures_.finished_files;
