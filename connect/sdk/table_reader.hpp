@@ -6,7 +6,7 @@
 //   topic          that the sink reads; `routed_topic` is its name after the sink's steps
 //   obstacle       why it cannot be compared; otherwise empty
 //   columns        the cells of scan(). Each has `name`, `field` (its name in the records),
-//                  `is_key`, and `may_lose_scale` if records may have 1.5 for 1.50.
+//                  `is_key`, `is_decimal`, and `may_lose_scale` if records may have 1.5 for 1.50.
 //   has_key        the columns with `is_key` identify a row
 //   notes          sentences about what the pipeline's options leave out or change
 //   uncompared     sentences about what a comparison cannot cover

@@ -116,8 +116,12 @@ void report_edit(const sink_options& before, const sink_options& now, const sdk:
         if (std::ranges::count(now.excluded, each) == 0)
             change.report(WEIR_EFFECT_LOSS, "existing rows have no values of " + each, remedy);
     }
-    if (before.columns.schema != now.columns.schema ||
-        before.columns.numeric != now.columns.numeric)
+    if (before.columns.numeric != now.columns.numeric && !now.columns.schema)
+        change.report(WEIR_EFFECT_LEFTOVER,
+                      "the sink fails at the next row of a table that has a column of the former "
+                      "`numeric` type",
+                      remedy);
+    if (before.columns.schema != now.columns.schema)
         change.report(WEIR_EFFECT_LOAD,
                       "a table is rewritten if a column gets another type, and a new column is "
                       "null in its existing rows");
@@ -211,6 +215,7 @@ sdk::outcome iceberg_sink::reset(const sdk::host& host, const sdk::change& chang
             each->ledger.offsets.clear();
             if (!each->ledger.owns_rows) continue;
             each->truncate();
+            each->ledger.numeric.clear();
             each->ledger.is_loading = true;
         }
         return commit_all(context, *tables);

@@ -324,9 +324,9 @@ def logins_and_vended_credentials(lake):
 def check_names_unlimited_numerics(lake):
     lake.source("""create domain amount as numeric; create domain price as numeric(9, 2);
         create table t(id int primary key, a numeric, b numeric(38, 2), c numeric(39), d amount,
-            e price, f numeric[], g numeric(5, 1)[], h numeric);
+            e price, f numeric[], g numeric(5, 1)[], h numeric, i numeric(38, -2));
         create table unread(id numeric primary key)""")
-    for options, columns in (({}, list("acdf")), ({"numeric": "double"}, [])):
+    for options, columns in (({}, list("acdfi")), ({"numeric": "double"}, [])):
         lake.weir.write(lake.pipeline({"from": ["shop.public.t"], **options},
                                       {"column.exclude.list": "public.t.h"}))
         done = weir("check", "--connect", lake.weir.file)

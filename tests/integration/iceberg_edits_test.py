@@ -10,6 +10,7 @@ from iceberg_pipeline import main
 import pyarrow
 from confluent_kafka.admin import AdminClient, ConfigResource
 
+from pipeline_process import weir
 from postgres_capture import component
 from sync_pair import full_scenario, scenario
 
@@ -40,6 +41,32 @@ def keys_that_would_be_rounded(lake):
 
 
 @full_scenario
+def edit_of_numeric(lake, row_format="exact"):
+    digits = "12345678901234567.891"
+    lake.source(f"""create table t(id int primary key, x numeric);
+        insert into t values (1, {digits}), (2, 0.1)""")
+    source = {"format": row_format}
+    lake.capture({"numeric": "double"}, source)
+    lake.shows("t", [(1, float(digits)), (2, 0.1)])
+    done = weir("verify", "lake", "--file", lake.weir.file)
+    assert done.returncode != 0 and "too precise" in done.stdout, done
+    lake.may_fail = ("lake",)
+    lake.reload(lake.pipeline({"numeric": "string"}, source))
+    lake.source("insert into t values (3, 3)")
+    assert "undo that edit" in lake.failure()
+    lake.reload(lake.pipeline({"numeric": "double"}, source))
+    lake.shows("t", [(1, float(digits)), (2, 0.1), (3, 3.0)])
+    lake.reload(lake.pipeline({"numeric": "string"}, source))
+    lake.verb_output("reset", 0, "--yes")
+    lake.shows("t", [(1, digits), (2, "0.1"), (3, "3")])
+
+
+@full_scenario
+def edit_of_numeric_without_definitions(lake):
+    edit_of_numeric(lake, "debezium")
+
+
+@scenario
 def timestamp_key_in_a_date_column(lake):
     lake.source("create table t (id timestamp primary key); insert into t values (now())")
     lake.capture({"schema": "id date"})

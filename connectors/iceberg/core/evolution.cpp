@@ -215,6 +215,7 @@ std::optional<wanted_table> read_definition_event(const json& definition, const 
         out.key.emplace_back(each.string());
     for (const auto& each : definition["columns"].items()) {
         auto& added = out.columns.emplace_back(type_in_definition(each, numeric));
+        added.uses_numeric_option = added.is != type_in_definition(each, {.kind = kind::boolean});
         added.is.name = each["name"].string();
         if (int_of(each["attnum"]) != 0)
             added.origin = definition["oid"].dump() + "." + each["attnum"].dump();

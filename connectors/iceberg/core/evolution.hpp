@@ -10,6 +10,7 @@ struct wanted_column {
     std::string origin = {};                  // as in field_origins; empty if unknown
     std::optional<std::string> missing = {};  // Postgres's text of its value in older rows
     bool is_vague = false;                    // any type will do
+    bool uses_numeric_option = false;
 };
 
 enum class wanted_by : std::uint8_t {

@@ -54,6 +54,7 @@ json definition_json(const table_ledger& ledger) {
                          {"unwritten", properties_json(ledger.unwritten)},
                          {"key", std::move(key)},
                          {"partition_by", ledger.partition_by},
+                         {"numeric", ledger.numeric},
                          {"siblings", names_json(ledger.siblings)},
                          {"problem_ms", ledger.problem_ms}});
 }
@@ -79,6 +80,7 @@ result<> read_definition(const std::string& text, table_ledger& into) {
         into.absent_fields.insert(int_of(each));
     into.unwritten = read_properties(from["unwritten"]);
     into.partition_by = from["partition_by"].string();
+    into.numeric = from["numeric"].string();
     into.siblings = read_names(from["siblings"]);
     into.problem_ms = from["problem_ms"].integer().value_or(0);
     return {};

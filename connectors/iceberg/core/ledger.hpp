@@ -37,6 +37,7 @@ struct table_ledger {
     // How keys encode these columns. A tombstone does not say so.
     std::map<std::string, value_source> key_sources = {};
     std::string partition_by = {};          // as last applied
+    std::string numeric = {};               // the type that this option has given to columns
     std::vector<table_name> siblings = {};  // other tables that its topics feed
 
     std::string problem = {};

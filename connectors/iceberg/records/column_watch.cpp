@@ -59,6 +59,18 @@ void watch_columns(run_context& context, table& target, const std::vector<column
     }
 }
 
+result<> check_numeric(const run_context& context, table& target, const wanted_table& wanted) {
+    auto& ledger = target.ledger;
+    const auto found = std::ranges::find_if(wanted.columns, &wanted_column::uses_numeric_option);
+    if (found == wanted.columns.end() || !ledger.owns_rows) return {};
+    const auto type = type_name(context.options.columns.numeric);
+    if (ledger.numeric.empty()) ledger.numeric = type;
+    if (ledger.numeric == type) return {};
+    return refuse("numeric was " + ledger.numeric + " when the column " +
+                  base::json::quoted(found->is.name) + " was written; undo that edit, or run " +
+                  "`weir reset " + context.options.name + "` to load the table again");
+}
+
 result<> check_exclusions(run_context& context, const wanted_table& wanted,
                           const std::string& topic, bool is_first_row) {
     const auto& entries = context.options.excluded;

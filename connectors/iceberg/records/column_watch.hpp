@@ -14,6 +14,10 @@ void watch_columns(run_context& context, table& target, const std::vector<column
 [[nodiscard]] result<> watch_unwritten(const run_context& context, table& target,
                                        const wanted_table& wanted, const weir_record& record);
 
+// Fails if the option `numeric` was edited, because the stored values may have lost digits.
+[[nodiscard]] result<> check_numeric(const run_context& context, table& target,
+                                     const wanted_table& wanted);
+
 // Fails if an entry of field.exclude.list misspells a column or its topic, because the sink would
 // then write that column. Warns if an entry names a key column, which is always written.
 result<> check_exclusions(run_context& context, const wanted_table& wanted,

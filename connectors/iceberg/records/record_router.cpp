@@ -213,6 +213,7 @@ result<> record_router::require(const input& in, wanted_table wanted, bool is_co
     const bool is_first_row = !std::exchange(in.to.has_columns, true) && in.to.stored.empty();
     if (auto done = check_exclusions(context_, wanted, in.to.topic, is_first_row); !done)
         return done;
+    if (auto done = check_numeric(context_, target, wanted); !done) return done;
     if (auto done = watch_unwritten(context_, target, wanted, in.record); !done) return done;
     if (is_copy && !std::exchange(in.to.has_begun, true)) {
         const auto [offset, is_trimmed] = tables_.beginning_of(in.to.input);

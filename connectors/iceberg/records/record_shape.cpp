@@ -16,12 +16,12 @@ using origin = column_origin;
 std::vector<wanted_column> typed_columns(const weir_schema* schema, const column& numeric) {
     std::vector<wanted_column> out;
     if (schema == nullptr) return out;
-    auto row = describe_row(*schema, numeric).fields;
+    auto [row, unlimited] = describe_row(*schema, numeric);
     for (std::size_t index = 0; index < row.is.children.size(); ++index) {
         const auto& source = row.source.children[index];
-        out.push_back(
-            {.is = std::move(row.is.children[index]),
-             .is_vague = source.is == data::encoding::untyped && source.children.empty()});
+        out.push_back({.is = std::move(row.is.children[index]),
+                       .is_vague = source.is == data::encoding::untyped && source.children.empty(),
+                       .uses_numeric_option = std::ranges::count(unlimited, source.name) > 0});
     }
     return out;
 }

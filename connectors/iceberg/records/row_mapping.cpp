@@ -44,8 +44,9 @@ row_mapping::row_mapping(record_shape shape, table& target, run_context& context
         own_columns = std::move(described.fields.is.children);
         for (const auto& name : described.unlimited_numerics) {
             const auto stored = std::ranges::find(columns_, name, &column::name);
-            if (stored != columns_.end() && stored->kind == column_kind::string &&
-                !context.options.columns.schema)
+            if (stored == columns_.end() || context.options.columns.schema) continue;
+            const auto& leaf = stored->children.empty() ? *stored : stored->children.front();
+            if (leaf.kind == column_kind::string)
                 context.warn_once("numeric " + table_text_ + name,
                                   "table " + table_text_ + ": " + unlimited_numeric_warning(name));
         }

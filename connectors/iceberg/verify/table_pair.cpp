@@ -61,7 +61,11 @@ void table_pair::add_column(std::size_t position, const table& copy) {
                                      " is not compared: its numbers may be spelled otherwise");
     names_.push_back(name);
     columns_.push_back(*found);
-    cells_.push_back({position, may_lose_scale && found->kind == column_kind::string});
+    const bool is_float =
+        found->kind == column_kind::float32 || found->kind == column_kind::float64;
+    cells_.push_back({.position = position,
+                      .ignores_scale = may_lose_scale && found->kind == column_kind::string,
+                      .may_round = is_float && described["is_decimal"].is_true()});
 }
 
 void table_pair::choose_key(const table& copy) {
@@ -127,7 +131,9 @@ result<> table_pair::scan_source(const visitor& visit) {
             const auto text = texts[cells_[index].position];
             const auto value =
                 text.data == nullptr ? data::make_null() : data::make_string(sdk::view(text));
-            const auto fit = maker.make(plans[index], value, memory, row[index]);
+            const auto fit = cells_[index].may_round
+                                 ? maker.make_exact(plans[index], value, memory, row[index])
+                                 : maker.make(plans[index], value, memory, row[index]);
             if (fit == value_fit::invalid) unreadable_.insert(names_[index]);
             if (fit != value_fit::exact) cells_[index].unfit = maker.why();
             row[index] = normalized(index, row[index]);

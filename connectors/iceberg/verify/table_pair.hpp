@@ -42,6 +42,7 @@ class table_pair {
     struct source_cell {
         std::size_t position = 0;
         bool ignores_scale = false;
+        bool may_round = false;  // a decimal in a column of floats
         std::string unfit = {};  // why a value did not fit the column
     };
 

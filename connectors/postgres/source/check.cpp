@@ -24,7 +24,9 @@ bool is_unlimited_numeric(const column& field, const type_map& types) {
         modifier = std::max(modifier, is.modifier);
     }
     const auto digits = numeric_digits_of(modifier);
-    return id == oids::numeric && (!digits || digits->precision > precision_max);
+    if (id != oids::numeric || !digits) return id == oids::numeric;
+    return std::max({digits->precision, digits->precision - digits->scale, digits->scale}) >
+           precision_max;
 }
 
 void report_numerics(const source_settings& settings, const server_survey& found, sql_session& on,

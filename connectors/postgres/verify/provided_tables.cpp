@@ -115,6 +115,7 @@ class provided_tables final : public sdk::table_provider {
                     tree::object({{"name", each.name},
                                   {"field", each.field},
                                   {"is_key", std::ranges::count(table.key, each.name) > 0},
+                                  {"is_decimal", each.element == "numeric"},
                                   {"may_lose_scale", !is_exact && each.element == "numeric"}}));
             }
         }
