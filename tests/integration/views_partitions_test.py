@@ -157,6 +157,46 @@ def partition_moves_behind_a_backlog_of_plain_events(views):
     moves_behind_a_backlog(views, "debezium")
 
 
+def changes_without_events(views, *changes):
+    """Each change alters the sum, and its transaction corrects the ledger."""
+    views.source(TABLES + """; alter table payment add fee numeric default 1;
+        create table ledger(id int primary key, total numeric);
+        insert into ledger values (1, 210)""")
+    views.capture["format"] = "exact"
+    total = views.add("total", "", "select coalesce(sum(amount), 0) as total from payment")
+    gap = views.add("gap", "id", "select *, (select total from total) - total as gap from ledger",
+                    "select *, 0 as gap from ledger")
+    views.run()
+    views.agree()
+    for each in changes:
+        views.turn(total, "pause", "PAUSED")
+        views.source(f"{each}; update ledger set total = ({total.sql})")
+        views.until(lambda: "transform.total" in weir(
+            "sql", "--bootstrap", views.weir.address, "--as-of", "now", gap.sql).stderr,
+            "--as-of finds the view behind")
+        views.turn(total, "resume", "RUNNING")
+        views.agree()
+    assert {each["gap"] for each in gap.values()} == {0}
+
+
+SWAP = "; ".join(f"alter table payment rename {each}"
+                 for each in ("amount to spare", "fee to amount", "spare to fee"))
+
+
+@scenario
+def loads_reach_views_of_views(views):
+    views.capture["publish.via.partition.root"] = True
+    changes_without_events(views, "drop table payment_1", SWAP,
+                           "drop table payment_2, payment_3, payment_4")
+    views.commit("""create table payment_0 partition of payment default;
+        insert into payment (id, month, amount) values (1, 1, 0)""")
+
+
+@full_scenario
+def swapped_columns_of_partitions(views):
+    changes_without_events(views, SWAP, "alter table payment drop amount, add amount int default 3")
+
+
 @full_scenario
 def snapshot_without_a_stream(views):
     views.source(TABLES)

@@ -34,8 +34,13 @@ bool has_grown(const past_cut& from, const past_cut& to, const cuts::topic_list&
 // A view does not list a partition that it has not heard of.
 bool has_changed(const past_cut& from, const past_cut& to, const cuts::topic_list& topics) {
     const bool has_other_partitions =
-        from.head && from.head != to.head && from.head->partitions != to.head->partitions;
-    return !topics.empty() && (has_other_partitions || has_grown(from, to, topics));
+        (from.head && from.head != to.head && from.head->partitions != to.head->partitions) ||
+        !std::ranges::includes(from.content.unsettled, to.content.unsettled);
+    const auto begins_load = [&](const std::string& each) {
+        return lists(to.content.loading, each) && !lists(from.content.loading, each);
+    };
+    return !topics.empty() && (has_other_partitions || has_grown(from, to, topics) ||
+                               std::ranges::any_of(topics, begins_load));
 }
 
 bool is_whole(const past_cut& result) {

@@ -79,6 +79,12 @@ void cut_reader::on_cut(cut_record record) {
 
 void cut_reader::on_source_cut(cut_record record, const cut& before, bool follows_gap) {
     auto& now = *record.content;
+    // A load begins when rows have changed without records, so results that follow them are behind.
+    auto& loading = all_loading_[record.writer];
+    for (const auto& each : record.loading) {
+        if (!std::ranges::binary_search(loading, each)) add_topic(record.written, each);
+    }
+    loading = std::move(record.loading);
     aligner_.history().add(
         {.offset = record.offset,
          .topics = std::move(record.written),

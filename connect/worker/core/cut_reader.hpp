@@ -29,6 +29,7 @@ class cut_reader {
         bool is_recent = false;
         bool is_of_transform = false;
         topic_list written = {};  // the topics of `ends` or `outputs`, without that restriction
+        topic_list loading = {};  // likewise
     };
     void on_cut(cut_record record);
     // A record that shares its transaction with a cut.
@@ -102,6 +103,7 @@ class cut_reader {
     std::map<std::string, cut> writers_;             // the last cut of each, without ends
     std::map<std::string, std::string> transforms_;  // the writer of each input that has one
     std::map<std::string, std::string> results_;     // and of any other topic
+    std::map<std::string, topic_list> all_loading_;  // by source, also of other readers' topics
     shared_topics loading_ = no_topics();            // of the sources
     shared_topics unfinished_ = no_topics();
     policy policy_;

@@ -271,6 +271,7 @@ read_result cut_input::take_cut(const kafka::message& message) {
     if (cut) {
         record.is_of_transform = !cut->is_of_source();
         record.written = cut->is_of_source() ? core::topics_of(cut->ends) : cut->outputs;
+        record.loading = cut->loading;
         std::erase_if(cut->ends, [this](const auto& each) { return !is_own(each.first); });
         for (auto* list : {&cut->loading, &cut->unfinished, &cut->outputs})
             std::erase_if(*list, [this](const auto& each) {

@@ -91,6 +91,7 @@ void cut_writer::set_unfinished(core::topic_list topics) {
 
 void cut_writer::set_partitions(core::partition_lists lists, core::topic_list unsettled) {
     has_changed_ |= unsettled != cut_.unsettled;
+    if (!std::ranges::includes(cut_.unsettled, unsettled)) repeat_partitions();
     cut_.unsettled = std::move(unsettled);
     if (lists == history_.partitions()) return;
     history_.set_partitions(std::move(lists));

@@ -14,10 +14,13 @@ namespace weir::connectors::postgres {
 struct definition_stamp {
     std::string relations = "{}";  // an oid[] of the tables and all composite types
     std::string value;
+    bool covers_columns = false;  // it also changes when a column is renamed or dropped
+
+    // An expression for the value now. Its parameter $2 is `relations`.
+    std::string_view expression() const;
 };
 
-// An expression for the stamp's value now. Its parameter $2 is the stamp's `relations`.
-std::string_view stamp_expression();
-database_result<definition_stamp> read_stamp(sql_session& on, const std::vector<oid>& tables);
+database_result<definition_stamp> read_stamp(sql_session& on, const std::vector<oid>& tables,
+                                             bool covers_columns);
 
 }  // namespace weir::connectors::postgres

@@ -22,7 +22,7 @@ bool ddl_probe::finds_change(sql_session& on, const definition_stamp& surveyed,
     if (is_covered) return false;
     if (server_time_)
         std::this_thread::sleep_until(probed_at_ + std::min(*server_time_ * rest_factor, rest_max));
-    const auto found = commit_.query(on, transaction, stamp_expression(), surveyed.relations);
+    const auto found = commit_.query(on, transaction, surveyed.expression(), surveyed.relations);
     if (!found || found->text("result") != surveyed.value) {
         probed_at_ = {};
         server_time_.reset();

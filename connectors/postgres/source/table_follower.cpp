@@ -142,6 +142,7 @@ void table_follower::note_surveyed_names(const known_tables& now) {
 // Tables whose rows are owed are read beside the stream; so are those that a run before was
 // reading.
 void table_follower::begin_backfill() {
+    if (task_.exact) task_.exact->find_reused_names();
     // A running back-fill continues. Tables that were added meanwhile wait for the next one.
     const auto* reads = task_.events->backfilling();
     needs_survey_ = reads != nullptr && !reads->ended();

@@ -289,6 +289,11 @@ void note_former_names(table_layout& layout, const table_definition& now) {
     if (names.size() > names_max) names.erase(names.begin(), names.end() - names_max);
 }
 
+bool was_used(const table_layout& layout, const std::string& name) {
+    return number_of_column(layout.columns, name) != 0 ||
+           std::ranges::count(layout.former_names, name) > 0;
+}
+
 }  // namespace
 
 table_definition make_definition(const definition_input& input) {
@@ -429,13 +434,20 @@ redefinition redefined_columns(const table_layout& before, const table_definitio
     for (const auto& each : now.columns) {
         const auto former = number_of_column(before.columns, each.name);
         if (each.number == 0 || former == each.number) continue;
-        const bool is_reused =
-            former != 0 || std::ranges::count(before.former_names, each.name) > 0;
+        const bool is_reused = was_used(before, each.name);
         out.reuses_name |= is_reused;
         if (is_reused || each.missing || has_number(before.columns, each.number))
             out.columns.push_back(each.name);
     }
     return out;
+}
+
+bool reuses_name(const table_layout& before, const relation& now, const event_options& options) {
+    return before.id == now.id && std::ranges::any_of(now.columns, [&](const column& each) {
+               return number_of_column(before.columns, each.name) != each.number &&
+                      was_used(before, each.name) && !each.generated &&
+                      has_column(now, each, options);
+           });
 }
 
 bool replaces_key_column(const table_layout& before, const table_definition& now) {

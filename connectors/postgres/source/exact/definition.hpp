@@ -90,6 +90,8 @@ struct redefinition {
     bool reuses_name = false;  // older rows have another column under one of these names
 };
 redefinition redefined_columns(const table_layout& before, const table_definition& now);
+// Whether a captured column of the table has the name of another column of earlier events.
+bool reuses_name(const table_layout& before, const relation& now, const event_options& options);
 // Whether a key column has kept its name, but may be another column with other values.
 bool replaces_key_column(const table_layout& before, const table_definition& now);
 // Whether `now` has a nondeterministic collation that the stream may not have reached.

@@ -54,6 +54,8 @@ class exact_events {
     void surveyed();
     // Whether the table has had a definition. Only then does a truncate precede its back-fill.
     bool has_defined(const std::string& name) const;
+    // Owes a back-fill at once for a surveyed table whose views would read a former column.
+    void find_reused_names();
     // Tables that need a back-fill from their first row.
     std::set<std::string> owed() const;
     // A back-fill begins that was planned with owed().
@@ -109,6 +111,7 @@ class exact_events {
     void describe_former_children(const table_layout& before, table_definition& next);
     void describe_dropped_parents(table_definition& next);
     void note_parent_names(const table_definition& next);
+    bool has_view(const relation& table) const;
     void note_redefined(const relation& table, const redefinition& change);
     void adopt(const relation& table, table_definition next, const change_place& place);
     void write_definition(const relation& table, const change_place& place, bool repeats);

@@ -13,6 +13,9 @@
 namespace weir::connectors::postgres {
 namespace {
 
+constexpr std::string_view reused_name_reason =
+    "has a column with the name of a former one, and a view reads it";
+
 // A back-fill repeats an older definition, because retention may have removed it from the topic.
 constexpr std::int64_t definition_fresh_us = 60'000'000;
 
@@ -362,16 +365,42 @@ void exact_events::note_parent_names(const table_definition& next) {
 }
 
 // The host knows only the readers of this pipeline, so the others get a header.
+// A view may name a partitioned table above it.
+bool exact_events::has_view(const relation& table) const {
+    const auto is_read = [&](const table_facts& each) {
+        return with_.host.has_view(topic_of(each.of, with_.settings.events));
+    };
+    const auto& all = with_.opened.captured.tables;
+    const auto id_of = [](const table_facts& each) { return each.of.id; };
+    const auto own = std::ranges::find(all, table.id, id_of);
+    if (own == all.end()) return with_.host.has_view(topic_of(table, with_.settings.events));
+    return is_read(*own) || std::ranges::any_of(own->ancestors, [&](const auto& above) {
+               const auto found = std::ranges::find(all, above.id, id_of);
+               return found != all.end() && is_read(*found);
+           });
+}
+
+// The definition comes only when the stream reaches the survey, but the next cut must show the
+// load.
+void exact_events::find_reused_names() {
+    const auto& captured = with_.opened.captured;
+    for (const auto* each : captured_tables(captured.tables, captured.via_root)) {
+        const auto known = tables_.find(each->name());
+        if (known != tables_.end() &&
+            reuses_name(known->second.layout, each->of, with_.settings.events) &&
+            can_back_fill(each->of) && has_view(each->of))
+            owe(each->of, reused_name_reason);
+    }
+}
+
 void exact_events::note_redefined(const relation& table, const redefinition& change) {
     const auto& options = with_.settings.events;
     if (change.columns.empty()) return;
     if (can_back_fill(table)) {
-        const auto topic = topic_of(table, options);
-        if (with_.host.loses_definitions(topic))
+        if (with_.host.loses_definitions(topic_of(table, options)))
             return owe(table,
                        "has a renamed column or a new default, which a transform does not pass on");
-        if (change.reuses_name && with_.host.has_view(topic))
-            return owe(table, "has a column with the name of a former one, and a view reads it");
+        if (change.reuses_name && has_view(table)) return owe(table, reused_name_reason);
     }
     for (const auto& each : change.columns)
         state_of(table).layout.redefined += adjusted_name(each, options.field_names) + '\n';

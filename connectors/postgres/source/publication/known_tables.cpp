@@ -100,9 +100,7 @@ class comparison {
             now.shape.has_unpublished_rows =
                 before->since != 0 || before->shape.has_unpublished_rows;
         restart_if_replaced(*each.table, before);
-        const bool is_wanted =
-            history_.wants_rows &&
-            (!history_.only || history_.only(each.named->of.schema, each.named->of.table));
+        const bool is_wanted = wants_rows_of(each.named->of);
         present_.emplace(now.name, now.id);
         if (is_wanted && each.named != each.table) roots_.emplace(now.name, each);
         const auto drift = drift_of(each, before);
@@ -140,6 +138,11 @@ class comparison {
         if (before != nullptr) keep(*before);
     }
 
+    // After its partitions, for the case that it has lost the last one.
+    void add_root(const table_facts& root) {
+        if (wants_rows_of(root.of)) roots_.emplace(root.name(), holder{&root, &root});
+    }
+
     owed_tables take() {
         warn_of_absent();
         auto& now = out_.known;
@@ -153,6 +156,10 @@ class comparison {
     }
 
   private:
+    bool wants_rows_of(const relation& table) const {
+        return history_.wants_rows && (!history_.only || history_.only(table.schema, table.table));
+    }
+
     void keep(known_table each) { out_.known.tables.push_back(std::move(each)); }
 
     void warn_of(const holder& each, const table_drift& drift, bool is_due) {
@@ -242,7 +249,8 @@ class comparison {
         }
         for (const auto& name : names) {
             const auto next = present_.lower_bound({name, 0});
-            const bool exists = next != present_.end() && next->first == name;
+            const bool exists =
+                (next != present_.end() && next->first == name) || roots_.contains(name);
             // A replaced table gets a truncate event with its definition.
             if (replace_root(name) || (exists && history_.truncates && !roots_.contains(name)))
                 continue;
@@ -316,7 +324,7 @@ class comparison {
     std::unordered_map<std::string, std::size_t> reading_;  // place in out_.to_read
     std::set<std::pair<std::string, oid>> present_;
     std::multimap<oid, std::string> streamed_under_;  // the roots of the only_streamed partitions
-    std::unordered_map<std::string, holder> roots_;   // one partition of each
+    std::unordered_map<std::string, holder> roots_;   // one partition of each, or itself
 };
 
 }  // namespace
@@ -376,6 +384,9 @@ owed_tables find_owed(const std::vector<table_facts>& all, bool via_root, known_
     comparison out(std::move(now), std::move(history));
     for (const auto& each : holders_in(all, via_root))
         out.add(each);
+    for (const auto* each : captured_tables(all, via_root)) {
+        if (each->kind == 'p') out.add_root(*each);
+    }
     return out.take();
 }
 

@@ -251,14 +251,15 @@ database_result<server_survey> read_survey(const source_settings& settings, sql_
         return std::unexpected(error);
     if (out.server.version < oldest_version) return out;
     const auto& name = settings.publication.name;
-    const bool is_read = keep(read_slots(on), out.slots) &&
-                         keep(read_published(on, name), out.listed) &&
-                         keep(read_stamp(on, stamped_tables(settings, out.listed)), out.stamp);
+    const bool is_exact = settings.events.format == event_format::exact;
+    const bool is_read =
+        keep(read_slots(on), out.slots) && keep(read_published(on, name), out.listed) &&
+        keep(read_stamp(on, stamped_tables(settings, out.listed), is_exact), out.stamp);
     if (!is_read) return std::unexpected(error);
     if (auto read = read_matching(settings, on, out); !read) return std::unexpected(read.error());
     // Definition events and lists of partitions need a WAL position that is not older than they.
-    const bool needs_position = settings.events.format == event_format::exact ||
-                                std::ranges::count(out.tables, 'p', &table_facts::kind) > 0;
+    const bool needs_position =
+        is_exact || std::ranges::count(out.tables, 'p', &table_facts::kind) > 0;
     if (needs_position && !keep(read_visible_end(on, out.server), out.server.now))
         return std::unexpected(error);
     for (const auto& each : out.listed.tables) {
