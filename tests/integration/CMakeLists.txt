@@ -102,6 +102,8 @@ weir_integration_tests("herder;security" own_topics)
 weir_integration_tests(lake lake_s3 lake_parquet lake_login lake_connect)
 weir_integration_tests("lake;iceberg" iceberg_connect iceberg_rows iceberg_commits iceberg_verify
   iceberg_edits)
+weir_integration_tests("lake;iceberg;full_only" iceberg_aging)
+set_tests_properties(iceberg_aging_test PROPERTIES TIMEOUT 3600)
 weir_add_test(lake_minio_test COMMAND /usr/bin/python3 tests/integration/lake_s3_test.py
   ENVIRONMENT WEIR_BIN=$<TARGET_FILE:weir> WEIR_STORE=minio LABELS integration lake full_only)
 weir_integration_tests("kafka;pipeline" pipeline_kafka)

@@ -26,44 +26,21 @@ bool key_watch::compare(const weir_value& key, const weir_value& row, const colu
         if (fit != value_fit::invalid)
             (of_key_ == of_row_ ? known.was_equal : known.has_differed) = true;
     }
-    return !known.is_shown();
+    return known.is_hidden();
 }
 
-std::optional<member_names> key_watch::findings() const {
-    if (members_.empty()) return std::nullopt;
-    member_names out;
-    for (const auto& [name, each] : members_) {
-        if (each.is_shown()) out.insert(name);
-    }
-    return out;
-}
-
-void key_watch::add_earlier(const member_names& shown) {
-    if (!earlier_) earlier_ = shown;
-    std::erase_if(*earlier_, [&](const std::string& each) { return !shown.contains(each); });
-}
-
-bool key_watch::shows(std::string_view name) const {
-    const auto found = members_.find(name);
-    if (found != members_.end()) return found->second.is_shown();
-    return earlier_ && earlier_->contains(name);
-}
-
-bool key_watch::hides_any(const weir_value& key) const {
-    if (key.kind != WEIR_MAP) return false;
-    const auto members = data::items(key);
-    for (std::size_t at = 0; at < members.size(); at += 2) {
-        if (!shows(data::text(members[at]))) return true;
-    }
-    return false;
+bool key_watch::hides_any() const {
+    return std::ranges::any_of(members_, [](const auto& each) { return each.second.is_hidden(); });
 }
 
 weir_value key_watch::without_hidden(const weir_value& key, data::arena& memory) const {
-    if (!hides_any(key)) return key;
+    if (key.kind != WEIR_MAP || !hides_any()) return key;
     const auto members = memory.take_array<weir_value>(data::items(key).size());
     std::ranges::copy(data::items(key), members.begin());
     for (std::size_t at = 0; at < members.size(); at += 2) {
-        if (!shows(data::text(members[at]))) members[at + 1] = data::make_null();
+        const auto found = members_.find(data::text(members[at]));
+        if (found != members_.end() && found->second.is_hidden())
+            members[at + 1] = data::make_null();
     }
     return data::make_map(members);
 }

@@ -55,7 +55,6 @@ struct file_sink::slot {
     text_file* text = nullptr;     // `file`, unless that is Parquet
     std::size_t memory_bytes = 0;  // of `file`, when it was last counted
     finished_file range;           // of `file`
-    std::string topic;             // of its first record
     std::int64_t begun_ms = 0;
     std::int64_t touched_ms = 0;
     std::uint64_t used = 0;
@@ -125,10 +124,6 @@ result<> file_sink::open_store(partition& of, std::int64_t start) {
 }
 
 file_sink::partition* file_sink::add_partition(std::unique_ptr<partition> made) {
-    if (parquet_ && made->files) {
-        for (const auto& [topic, names] : made->files->shown_keys())
-            parquet_->table.add_shown_keys(topic, names);
-    }
     auto& place = partitions_[{made->number, made->topic}];
     place = std::move(made);
     return place.get();
@@ -392,7 +387,6 @@ result<> file_sink::begin(slot& of, const weir_record& first) {
             of.text->rows().set_columns(std::exchange(of.owner->next_columns, {}));
     }
     of.range = {first.offset, first.offset, time_of(first), of.name};
-    of.topic = sdk::view(first.topic);
     of.begun_ms = now_ms_;
     of.touched_ms = now_ms_;
     of.due = false;
@@ -422,8 +416,6 @@ result<> file_sink::finish(slot& of) {
     report_left_out(of);
     if (of.owner != nullptr) {
         auto& files = *of.owner->files;
-        if (auto names = parquet_ ? parquet_->table.shown_keys(of.topic) : std::nullopt)
-            files.set_shown_keys(of.topic, std::move(*names));
         if (const auto done = files.finish(of.range); !done) return done;
         if (const auto notice = files.take_notice(); !notice.empty()) host_.warn(notice);
         ++figures_.finished_files;

@@ -14,8 +14,6 @@ namespace weir::connectors::file::sink {
 namespace {
 
 using connect::files::is_safe;
-using connect::http::client::percent_decode;
-using connect::http::client::percent_encode;
 
 constexpr std::size_t check_digits = 16;
 
@@ -81,35 +79,15 @@ bool take_finished(std::string_view rest, bool numbered, std::vector<std::int64_
     return true;
 }
 
-// Each item is percent-encoded, and followed by a comma.
-std::vector<std::string> take_list(std::string_view& rest) {
-    std::vector<std::string> out;
-    for (const auto each : base::split(take_word(rest), ',')) {
-        if (!each.empty()) out.push_back(percent_decode(each));
-    }
-    return out;
-}
-
-void append_list(const auto& items, std::string& to) {
-    for (const auto& each : items) {
-        percent_encode(each, to);
-        to += ',';
-    }
-}
-
-bool take_key(std::string_view rest, partition_index& into) {
-    const auto topic = percent_decode(take_word(rest));
-    const auto names = take_list(rest);
-    into.shown_keys[topic] = {names.begin(), names.end()};
-    return true;
-}
-
 bool take_upload(std::string_view rest, partition_index& into) {
+    using connect::http::client::percent_decode;
     const auto number = take_number(rest);
     const auto first = take_number(rest);
     listed_upload out{.token = std::string(take_word(rest))};
     out.id = percent_decode(take_word(rest));
-    out.etags = take_list(rest);
+    for (const auto each : base::split(take_word(rest), ',')) {
+        if (!each.empty()) out.etags.push_back(percent_decode(each));
+    }
     const bool are_valid = number && first && *number >= 0 && *number <= INT32_MAX && *first >= 0;
     if (!are_valid || !is_bucket(rest)) return false;
     out.file = {
@@ -121,8 +99,12 @@ bool take_upload(std::string_view rest, partition_index& into) {
 std::string upload_line(const listed_upload& upload) {
     const auto& file = upload.file;
     auto text = "upload " + std::to_string(file.number) + ' ' + std::to_string(file.first) + ' ';
-    percent_encode(upload.id, text.append(upload.token) += ' ');
-    append_list(upload.etags, text += ' ');
+    connect::http::client::percent_encode(upload.id, text.append(upload.token) += ' ');
+    text += ' ';
+    for (const auto& each : upload.etags) {
+        connect::http::client::percent_encode(each, text);
+        text += ',';
+    }
     return line_of(text + ' ' + file.bucket);
 }
 
@@ -137,7 +119,6 @@ bool take_line(std::string_view line, std::vector<std::int64_t>& refused, partit
     if (word == "finished" || word == "numbered")
         return take_finished(rest, word == "numbered", std::move(before), into);
     if (word == "upload") return take_upload(rest, into);
-    if (word == "key") return take_key(rest, into);
     if (word == "topic") {
         into.topic = rest;
         return !rest.empty();
@@ -202,12 +183,6 @@ std::string to_lines(const partition_index& index) {
     out += topic_line(index.topic);
     if (index.topic_id != 0) out += line_of("id " + std::to_string(index.topic_id));
     if (index.floor >= 0) out += floor_line(index.floor);
-    for (const auto& [topic, names] : index.shown_keys) {
-        std::string text = "key ";
-        percent_encode(topic, text);
-        append_list(names, text += ' ');
-        out += line_of(text);
-    }
     for (const auto& each : index.finished)
         out += finished_line(each);
     for (const auto& each : index.begun)

@@ -5,9 +5,7 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -50,9 +48,6 @@ constexpr std::int64_t index_version = 3;
 // That of an index in a bucket, which has a serial number.
 constexpr std::int64_t object_index_version = 4;
 
-// By the topic of the records: the members of their keys that tombstones may show in Parquet.
-using shown_key_map = std::map<std::string, std::set<std::string, std::less<>>>;
-
 struct partition_index {
     std::string topic;              // empty: nothing was read
     std::uint32_t topic_id = 0;     // 0: unknown
@@ -62,7 +57,6 @@ struct partition_index {
     std::size_t damaged_lines = 0;
     std::int64_t version = 1;  // of a later one, the rest is not known
     std::string writer;        // in the names of hidden files (partition_lock.hpp)
-    shown_key_map shown_keys = {};
     // Only in a bucket.
     std::int64_t serial = 0;
     std::int64_t written_below = -1;

@@ -73,7 +73,6 @@ result<> partition_files::write_index() {
     if (const auto held = lock_.check(); !held) return held;
     if (const auto done = disk_.rename(next, index_stem_ + ".index"); !done) return done;
     index_ = std::move(*to);
-    has_new_keys_ = false;
     has_numbers_ = std::ranges::any_of(finished_, is_numbered);
     index_bytes_max_ = std::max<std::uint64_t>(index_bytes_usual, 2 * lines.size());
     return {};
@@ -231,7 +230,7 @@ result<> partition_files::finish(const finished_file& given) {
         // Once the line may be in the index, discard() must keep the file.
         std::erase(begun_, begun_file{file.first, file.bucket});
         // Numbers are of the second version: then all of the index is written anew.
-        const bool fits = (!is_numbered(file) || has_numbers_) && !has_new_keys_;
+        const bool fits = !is_numbered(file) || has_numbers_;
         const auto done = fits ? add_line(finished_line(file), true) : write_index();
         if (!done) {
             finished_.pop_back();

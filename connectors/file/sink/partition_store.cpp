@@ -28,7 +28,6 @@ result<> partition_store::check_topic(const partition_index& found) const {
 
 bool partition_store::adopt(partition_index& found, origin from) {
     finished_ = std::move(found.finished);
-    shown_keys_ = std::move(found.shown_keys);
     floor_ = std::max(found.floor, from.start);
     written_below_ = found.written_below;
     topic_id_ = from.topic_id != 0 ? from.topic_id : found.topic_id;
@@ -46,17 +45,7 @@ result<> partition_store::resume_at(std::int64_t start) {
 }
 
 partition_index partition_store::index() const {
-    return {.topic = topic_,
-            .topic_id = topic_id_,
-            .floor = floor_,
-            .finished = finished_,
-            .shown_keys = shown_keys_};
-}
-
-void partition_store::set_shown_keys(const std::string& topic, shown_key_map::mapped_type names) {
-    const auto [known, is_added] = shown_keys_.try_emplace(topic);
-    has_new_keys_ |= is_added || known->second != names;
-    known->second = std::move(names);
+    return {.topic = topic_, .topic_id = topic_id_, .floor = floor_, .finished = finished_};
 }
 
 void partition_store::note_taken_name(const finished_file& file) {

@@ -46,10 +46,6 @@ class partition_store {
     // have them.
     [[nodiscard]] result<> rewind(std::int64_t offset, lock_watch& watch);
 
-    const shown_key_map& shown_keys() const { return shown_keys_; }
-    // They are stored with the next finished file.
-    void set_shown_keys(const std::string& topic, shown_key_map::mapped_type names);
-
     // Makes the names of unfinished files differ from those of other partitions. No file may be in
     // progress.
     [[nodiscard]] virtual result<> use_unique_names() { return {}; }
@@ -104,10 +100,8 @@ class partition_store {
     std::deque<finished_file> kept_;  // finished and there, oldest first; only with `keep`
     std::int64_t may_commit_ = -1;    // and what was so the time before
     std::int64_t may_commit_before_ = -1;
-    bool has_new_keys_ = false;
 
   private:
-    shown_key_map shown_keys_;
     std::unordered_map<std::string, std::vector<finished_file>> before_;  // finished at open()
     std::string notice_;
     bool has_noted_name_ = false;
