@@ -9,7 +9,10 @@ constexpr const char* store_retries = "the sink retries while the store is unava
 constexpr const char* use_chain =
     "remove it: the sink finds keys, profiles, web identity, container and instance credentials";
 constexpr const char* usual_providers =
-    "com.amazonaws.auth.*|software.amazon.awssdk.*|*awsassumerolecredentialsprovider";
+    "*.defaultawscredentialsproviderchain|*.defaultcredentialsprovider|"
+    "*.awsassumerolecredentialsprovider|*.environmentvariablecredentialsprovider|"
+    "*.webidentitytoken*credentialsprovider|*.profilecredentialsprovider|"
+    "*.containercredentialsprovider|*.instanceprofilecredentialsprovider";
 constexpr const char* flat_changes =
     "a change event or tombstone is written as its row with the column _op, not as its envelope";
 
@@ -33,9 +36,21 @@ constexpr key_rule confluent_s3[] = {
     copy("s3.sse.kms.key.id", "s3.kms_key"),
     copy("s3.acl.canned", "s3.acl"),
     copy("s3.credentials.provider.sts.role.arn", "s3.role_arn"),
+    refuse("s3.credentials.provider.class", "set s3.credentials.provider.sts.role.arn")
+        .when("s3.credentials.provider.class=*assumerole*&s3.credentials.provider.sts.role.arn="),
     copy("s3.credentials.provider.sts.role.external.id", "s3.external_id"),
     copy("s3.credentials.provider.sts.role.session.name", "s3.role_session"),
     refuse("s3.credentials.provider.class", use_chain).unless(usual_providers),
+    fix("s3.login_source", "environment")
+        .when("s3.credentials.provider.class=*.environment*&aws.access.key.id="),
+    fix("s3.login_source", "web_identity")
+        .when("s3.credentials.provider.class=*.webidentity*&aws.access.key.id="),
+    fix("s3.login_source", "profile")
+        .when("s3.credentials.provider.class=*.profilecred*&aws.access.key.id="),
+    fix("s3.login_source", "container")
+        .when("s3.credentials.provider.class=*.containercred*&aws.access.key.id="),
+    fix("s3.login_source", "instance")
+        .when("s3.credentials.provider.class=*.instanceprofile*&aws.access.key.id="),
     refuse("s3.sse.customer.key", "use s3.ssea.name, with a key in KMS"),
     refuse("s3.proxy.url", "remove it, and set https_proxy in the worker's environment"),
     refuse("storage.class", "only S3Storage is available").unless("*.s3.storage.s3storage"),
@@ -105,6 +120,16 @@ constexpr key_rule aiven_s3[] = {
     refuse("aws.sts.config.endpoint", "remove it, and set AWS_ENDPOINT_URL_STS for the worker")
         .unless("*sts.*amazonaws.com*"),
     refuse("aws.credentials.provider", use_chain).unless(usual_providers),
+    fix("s3.login_source", "environment")
+        .when("aws.credentials.provider=*.environment*&aws.access.key.id="),
+    fix("s3.login_source", "web_identity")
+        .when("aws.credentials.provider=*.webidentity*&aws.access.key.id="),
+    fix("s3.login_source", "profile")
+        .when("aws.credentials.provider=*.profilecred*&aws.access.key.id="),
+    fix("s3.login_source", "container")
+        .when("aws.credentials.provider=*.containercred*&aws.access.key.id="),
+    fix("s3.login_source", "instance")
+        .when("aws.credentials.provider=*.instanceprofile*&aws.access.key.id="),
     refuse("aws_*|output_compression|output_fields",
            "use its successor, such as aws.s3.bucket.name or file.compression.type"),
     refuse("file.prefix.template", "begin file.name.template with the prefix"),

@@ -148,6 +148,9 @@ def refusals(lake):
             (confluent, "store.kafka.keys", "true"),
             (confluent, "timestamp.extractor", "RecordField"),
             (confluent, "s3.credentials.provider.class", "com.example.Vault"),
+            (confluent, "s3.credentials.provider.class",
+             "io.confluent.connect.s3.auth.AwsAssumeRoleCredentialsProvider"),
+            (aiven, "aws.credentials.provider", "com.amazonaws.auth.AnonymousAWSCredentials"),
             (confluent, "topics.dir", "{key}"),
             (confluent, "topics.dir", "topics/"),
             (aiven, "file.name.template", "{{key}}"),
@@ -161,6 +164,11 @@ def refusals(lake):
 def imported(lake):
     start(lake)
     saved = lake.weir.path("lake.json")
+    provider = {"aws.access.key.id": "", "aws.secret.access.key": "",
+                "s3.credentials.provider.class":
+                    "com.amazonaws.auth.InstanceProfileCredentialsProvider"}
+    write_text(saved, json.dumps({"name": "lake", "config": confluent(lake, provider)}))
+    assert '"s3.login_source" = "instance"' in weir("import", saved).stdout
     write_text(saved, json.dumps({"name": "lake", "config": confluent(lake, {})}))
     done = weir("import", saved)
     assert done.returncode == 0 and SECRET not in done.stdout, done

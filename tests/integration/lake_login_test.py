@@ -85,6 +85,12 @@ def order_of_sources(lake):
     found = [signer(lake, {}, **issuer.from_source(first)) for first in range(5)]
     assert found == ["env", "role.first", "file", "container.first", "instance"], found
     everything = issuer.from_source(0)
+    for name, wanted in zip(("environment", "web_identity", "profile", "container", "instance"),
+                            found, strict=True):
+        assert signer(lake, {"s3.login_source": name}, **everything) == wanted
+    assert "s3.role_arn: is empty" in signer(lake, {"s3.role_arn": ""}, **everything)
+    assert "no valid access key" in signer(lake, {}, AWS_SECRET_ACCESS_KEY="alone",
+                                           **issuer.from_source(4))
     assert signer(lake, lake.store.options, **everything) == "weir"
     assert signer(lake, {"s3.profile": "other"}, **everything) == "other"
     assert signer(lake, {"s3.role_arn": ROLE, "s3.external_id": "x y"}, **everything) == "role.env"
@@ -145,6 +151,7 @@ def renewal(lake):
                                          if lake.store.signers[-1] == revoked else None)
     assert writes_as("container.second") and lake.store.signers[-1] != revoked
     assert "t+=" not in lake.weir.log()
+    assert lake.weir.log().count("uses the AWS credentials of the container") == 1
 
 
 main()

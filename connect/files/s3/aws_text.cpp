@@ -78,7 +78,7 @@ bool read_section(std::string_view file, std::string_view section, profile& into
             is_found |= is_inside;
             is_nested = false;
         }
-        const auto sign = line.find('=');
+        const auto sign = line.find_first_of("=:");
         if (!is_inside || sign == line.npos || (is_nested && base::is_blank(written[0]))) continue;
         const auto value = base::trim(line.substr(sign + 1));
         is_nested = value.empty();

@@ -17,6 +17,7 @@ using found = std::expected<credentials, std::string>;
 
 constexpr std::int64_t renew_early_ms = 5 * 60'000;
 constexpr std::int64_t fetch_pause_ms = 1000;
+constexpr std::int64_t slow_pause_factor = 10;
 constexpr std::size_t token_bytes_max = std::size_t{1} << 20;
 constexpr int profile_depth_max = 8;
 // The addresses of EC2's metadata service and of the agents of ECS and EKS.
@@ -25,7 +26,9 @@ constexpr std::string_view container_hosts[] = {"169.254.170.2", "169.254.170.23
                                                 "localhost", "::1"};
 
 web::client_options sts_client() {
-    return {.tls_ca = environment("AWS_CA_BUNDLE")};
+    web::client_options out{.tls_ca = environment("AWS_CA_BUNDLE")};
+    out.request_ms = 10'000;
+    return out;
 }
 
 web::client_options metadata_client() {
@@ -70,6 +73,17 @@ bool has_login(const profile& keys) {
     });
 }
 
+// A value of s3.credentials.
+std::string_view first_configured_source() {
+    if (!environment("AWS_ACCESS_KEY_ID").empty() || !environment("AWS_SECRET_ACCESS_KEY").empty())
+        return "environment";
+    if (!environment("AWS_WEB_IDENTITY_TOKEN_FILE").empty()) return "web_identity";
+    const auto name = default_profile_name();
+    const auto keys = find_profile(name);
+    if (keys ? has_login(*keys) : name != "default") return "profile";
+    return has_container() ? "container" : "instance";
+}
+
 bool is_local_agent(const std::string& host) {
     const bool is_loopback =
         host.starts_with("127.") && host.find_first_not_of("0123456789.") == host.npos;
@@ -90,21 +104,27 @@ void add_field(std::string& form, std::string_view name, std::string_view value)
 
 credential_chain::credential_chain(login_options options, const request_watch& watch)
     : options_(std::move(options)),
+      host_(watch.host),
       sts_(sts_client(), watch),
       metadata_(metadata_client(), watch) {}
 
 found credential_chain::get() {
     const std::scoped_lock lock(mutex_);
     if (base::steady_ms() < renew_at_ms_) return current_;
+    const auto began_ms = base::steady_ms();
     auto fetched = fetch();
     fetched_at_ms_ = base::steady_ms();
+    const auto valid_ms = current_ ? current_->expires_ms - base::wall_ms() : 0;
+    // A server that does not answer must not hold up requests that the current credentials allow.
+    auto pause_ms = std::min(valid_ms / 2, slow_pause_factor * (fetched_at_ms_ - began_ms));
+    if (fetched) pause_ms = fetched->expires_ms - base::wall_ms() - renew_early_ms;
     // Keys in a file do not expire, but the file may change.
-    const auto left_ms = fetched ? fetched->expires_ms - base::wall_ms() - renew_early_ms : 0;
-    renew_at_ms_ = fetched_at_ms_ + (fetched && fetched->expires_ms == INT64_MAX
-                                         ? renew_early_ms
-                                         : std::clamp(left_ms, fetch_pause_ms, base::day_ms));
-    if (fetched || !current_ || current_->expires_ms <= base::wall_ms())
-        current_ = std::move(fetched);
+    if (fetched && fetched->expires_ms == INT64_MAX) pause_ms = renew_early_ms;
+    renew_at_ms_ = fetched_at_ms_ + std::clamp(pause_ms, fetch_pause_ms, base::day_ms);
+    if (fetched && !options_.keys && !options_.vended &&
+        std::exchange(logged_source_, fetched->source) != fetched->source)
+        host_.info("uses the AWS credentials of " + logged_source_);
+    if (fetched || valid_ms <= 0) current_ = std::move(fetched);
     return current_;
 }
 
@@ -117,20 +137,23 @@ found credential_chain::fetch() {
     const auto base_login = [this]() -> found {
         if (options_.keys) return *options_.keys;
         if (!options_.profile.empty()) return from_profile(options_.profile, 0);
+        if (!options_.only_source.empty()) return from_source(options_.only_source);
         if (options_.vended) return options_.vended();
-        if (!environment("AWS_ACCESS_KEY_ID").empty()) return from_environment();
-        if (const auto file = environment("AWS_WEB_IDENTITY_TOKEN_FILE"); !file.empty()) {
-            return assume_with_web_identity(file,
-                                            {.arn = environment("AWS_ROLE_ARN"),
-                                             .session = environment("AWS_ROLE_SESSION_NAME")});
-        }
-        const auto name = default_profile_name();
-        const auto keys = find_profile(name);
-        if (keys ? has_login(*keys) : name != "default") return from_profile(name, 0);
-        return has_container() ? from_container() : from_instance();
+        return from_source(first_configured_source());
     }();
     return base_login && !options_.role.arn.empty() ? assume_role(*base_login, options_.role)
                                                     : base_login;
+}
+
+found credential_chain::from_source(std::string_view source) {
+    if (source == "environment") return from_environment();
+    if (source == "profile") return from_profile(default_profile_name(), 0);
+    if (source == "container") return from_container();
+    if (source == "instance") return from_instance();
+    const auto file = environment("AWS_WEB_IDENTITY_TOKEN_FILE");
+    if (file.empty()) return std::unexpected("web identity needs AWS_WEB_IDENTITY_TOKEN_FILE");
+    return assume_with_web_identity(file, {.arn = environment("AWS_ROLE_ARN"),
+                                           .session = environment("AWS_ROLE_SESSION_NAME")});
 }
 
 found credential_chain::from_profile(const std::string& name, int depth) {
@@ -170,7 +193,7 @@ found credential_chain::role_source(const std::string& name, profile& keys, int 
 }
 
 found credential_chain::from_container() {
-    const std::string source = "the container's credentials";
+    const std::string source = "the container";
     const auto relative = environment("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI");
     const auto to = web::parse_url(
         relative.empty() ? environment("AWS_CONTAINER_CREDENTIALS_FULL_URI")

@@ -22,6 +22,7 @@ class credential_chain {
     using found = std::expected<credentials, std::string>;
 
     found fetch();
+    found from_source(std::string_view source);
     found from_profile(const std::string& name, int depth);
     found role_source(const std::string& name, profile& keys, int depth);
     found from_container();
@@ -31,10 +32,12 @@ class credential_chain {
     found ask_sts(std::string form, const role_request& role, const credentials* login);
 
     login_options options_;
+    sdk::host host_;
     transport sts_;
     transport metadata_;  // never through a proxy
     std::mutex mutex_;
     found current_ = std::unexpected("");
+    std::string logged_source_;
     // By the steady clock.
     std::int64_t renew_at_ms_ = 0;
     std::int64_t fetched_at_ms_ = 0;

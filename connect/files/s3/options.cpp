@@ -29,6 +29,7 @@ login_options read_login(const sdk::settings& given, const web::report_function&
     };
     login_options out{
         .profile = text("s3.profile"),
+        .only_source = text("s3.login_source"),
         .role = {text("s3.role_arn"), text("s3.external_id"), text("s3.role_session")}};
     credentials keys{text("s3.access_key"), text("s3.secret_key"), text("s3.session_token")};
     keys.source = "s3.access_key";
@@ -39,6 +40,13 @@ login_options read_login(const sdk::settings& given, const web::report_function&
         if (!out.profile.empty()) report("s3.profile", "cannot be combined with s3.access_key");
         out.keys = std::move(keys);
     }
+    for (const auto* name : {"s3.profile", "s3.role_arn"}) {
+        if (given.has(name) && base::trim(given.text(name)).empty()) report(name, "is empty");
+    }
+    const bool has_other_source =
+        out.keys || (!out.profile.empty() && out.only_source != "profile");
+    if (!out.only_source.empty() && has_other_source)
+        report("s3.login_source", "cannot be combined with s3.access_key or s3.profile");
     for (const auto* name : {"s3.external_id", "s3.role_session"}) {
         if (given.has(name) && out.role.arn.empty()) report(name, "needs s3.role_arn");
     }

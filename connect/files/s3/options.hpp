@@ -33,6 +33,10 @@ inline constexpr std::array option_table = {
                 .type = WEIR_OPTION_SECRET,
                 .text = "Session token of a temporary access key."},
     sdk::option{.name = "s3.profile", .text = "Profile in ~/.aws that provides the credentials."},
+    sdk::option{.name = "s3.login_source",
+                .valid = "environment|web_identity|profile|container|instance",
+                .text = "The only source of credentials to use. Default: the first one that is "
+                        "configured."},
     sdk::option{.name = "s3.role_arn", .text = "Role to assume with the credentials."},
     sdk::option{.name = "s3.external_id",
                 .type = WEIR_OPTION_SECRET,
@@ -81,6 +85,7 @@ struct role_request {
 struct login_options {
     std::optional<credentials> keys;
     std::string profile;
+    std::string only_source = {};  // s3.login_source
     role_request role;
     std::string region;
     // Fetches the credentials that a catalog vends. Those of the options precede them.
