@@ -167,6 +167,21 @@ def rollback_ends_the_problem_of_foreign_rows(lake):
 
 
 @full_scenario
+def column_that_another_engine_drops(lake):
+    tables = lake.use_catalog().client()
+    lake.source(PEOPLE + ", (2, 'other')")
+    lake.capture()
+    lake.agree("t")
+    tables.load_table("public.t").update_schema().delete_column("ssn").commit()
+    lake.source("update t set ssn = 'a' where id = 1")
+    lake.problem("another program has dropped or renamed its column")
+    done = weir("snapshot", "shop", "public.t", "--file", lake.weir.file)
+    assert done.returncode == 0, done
+    lake.agree("t")
+    lake.until(lake.is_healthy, "the problem ends")
+
+
+@scenario
 def later_column_that_resembles_an_excluded_one(lake):
     lake.source(PEOPLE)
     lake.capture({"field.exclude.list": ["user_name"]})

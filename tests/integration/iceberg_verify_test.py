@@ -129,6 +129,15 @@ def unusual_and_unfit_values(lake):
 
 
 @full_scenario
+def decimals_in_arrays_of_doubles(lake):
+    lake.source("""create table t (id int primary key, a numeric[]);
+        insert into t values (1, '{12345678901234567890.123}')""")
+    lake.capture({"numeric": "double"})
+    loaded(lake, "t")
+    assert "keeps its digits" in verify(lake, 2)
+
+
+@scenario
 def masks_and_exclusions(lake):
     lake.source(ITEMS + """create table t (id int primary key, a text);
         insert into t values (1, 'a')""")

@@ -51,6 +51,7 @@ json definition_json(const table_ledger& ledger) {
                          {"copy", ledger.is_copy},
                          {"origins", std::move(origins)},
                          {"absent", json::array_of(ledger.absent_fields)},
+                         {"written", json::array_of(ledger.written)},
                          {"unwritten", properties_json(ledger.unwritten)},
                          {"key", std::move(key)},
                          {"partition_by", ledger.partition_by},
@@ -78,6 +79,8 @@ result<> read_definition(const std::string& text, table_ledger& into) {
     }
     for (const auto& each : from["absent"].items())
         into.absent_fields.insert(int_of(each));
+    for (const auto& each : from["written"].items())
+        into.written.emplace(each.string());
     into.unwritten = read_properties(from["unwritten"]);
     into.partition_by = from["partition_by"].string();
     into.numeric = from["numeric"].string();

@@ -59,6 +59,26 @@ void watch_columns(run_context& context, table& target, const std::vector<column
     }
 }
 
+void watch_lost_columns(const run_context& context, table& target,
+                        const std::vector<column>& before, const wanted_table& wanted,
+                        const weir_record& record) {
+    auto& written = target.ledger.written;
+    const bool is_captured = data::row_form(record.value).is_event();
+    for (const auto& each : target.columns()) {
+        const bool is_added = std::ranges::count(before, each.id, &column::id) == 0 &&
+                              std::ranges::count(before, each.name, &column::name) == 0;
+        if (!is_added || !written.contains(each.name) || target.is_empty()) continue;
+        target.note_problem(
+            "another program has dropped or renamed its column " + base::json::quoted(each.name) +
+                ", so older rows lack those values; run " +
+                (is_captured ? "weir snapshot" : "`weir reset " + context.options.name + "`"),
+            is_captured ? record.timestamp_ms : 0);
+    }
+    if (wanted.by == wanted_by::definition) written.clear();
+    for (const auto& each : wanted.columns)
+        written.insert(each.is.name);
+}
+
 result<> check_numeric(const run_context& context, table& target, const wanted_table& wanted) {
     auto& ledger = target.ledger;
     const auto found = std::ranges::find_if(wanted.columns, &wanted_column::uses_numeric_option);

@@ -9,6 +9,11 @@ namespace weir::connectors::iceberg {
 void watch_columns(run_context& context, table& target, const std::vector<column>& before,
                    const wanted_table& wanted, const weir_record& record);
 
+// Likewise. Reports a problem if the sink had to add a column that it has written before.
+void watch_lost_columns(const run_context& context, table& target,
+                        const std::vector<column>& before, const wanted_table& wanted,
+                        const weir_record& record);
+
 // Reports a problem if the options now include a column that older rows lack. Fails if the source
 // has renamed an excluded column, because the sink would then write its values.
 [[nodiscard]] result<> watch_unwritten(const run_context& context, table& target,

@@ -110,7 +110,8 @@ result<> table_set::check_offsets(const table& of, const std::string& topic) con
         std::string gap;
         if (topic_id != 0 && partition.topic_id != 0 && topic_id != partition.topic_id)
             gap = "topic " + topic +
-                  " was recreated, or a sink with this name read it from another cluster";
+                  " was recreated, or a sink with this name read it from another cluster, in which "
+                  "case one of them needs another warehouse or table";
         else if (next < partition.first)
             gap = "it needs offset " + std::to_string(next) + " of " + topic + "-" +
                   std::to_string(number) + ", but retention has removed the records before " +

@@ -61,8 +61,8 @@ void table_pair::add_column(std::size_t position, const table& copy) {
                                      " is not compared: its numbers may be spelled otherwise");
     names_.push_back(name);
     columns_.push_back(*found);
-    const bool is_float =
-        found->kind == column_kind::float32 || found->kind == column_kind::float64;
+    const auto& leaf = found->children.empty() ? *found : found->children.front();
+    const bool is_float = leaf.kind == column_kind::float32 || leaf.kind == column_kind::float64;
     cells_.push_back({.position = position,
                       .ignores_scale = may_lose_scale && found->kind == column_kind::string,
                       .may_round = is_float && described["is_decimal"].is_true()});
@@ -96,6 +96,9 @@ void table_pair::report_columns() const {
         const auto subject = "column " + names_[index];
         if (cells_[index].ignores_scale)
             source_.report("note", subject + " is compared without zeros at the end of a fraction");
+        if (cells_[index].may_round && !columns_[index].children.empty())
+            source_.report("incomplete", subject + " is compared only as far as " +
+                                             type_name(columns_[index]) + " keeps its digits");
         if (cells_[index].unfit.empty()) continue;
         source_.report("incomplete", subject + " has a value that " + cells_[index].unfit +
                                          "; it is compared as the nearest " +
