@@ -128,6 +128,7 @@ def runs_cases_with_types():
         run(sql, [{"value": row}, {"value": {"n": 1}}],
             [typed, '{"half": 0, "price": null, "tag": null}'], {"orders": columns})
     for types, reason, code in (({"orders": {"n": "whole"}}, 'unknown type "whole"', 1),
+                                ({"orders": {"prise": "numeric"}}, 'did you mean "price"', 1),
                                 ({"order": columns}, "no input record has the topic order", 1),
                                 (columns, "must be a table of topics", 2)):
         has(run("SELECT n FROM orders", [{"value": row}], [], types, code), reason)

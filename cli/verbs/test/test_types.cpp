@@ -6,6 +6,7 @@
 
 #include "base/json/value.hpp"
 #include "base/text/ascii.hpp"
+#include "base/text/nearest_name.hpp"
 #include "base/text/numbers.hpp"
 #include "transforms/sql/records/column_decoder.hpp"
 
@@ -56,6 +57,23 @@ std::expected<data::typed_columns, std::string> declared(std::span<const test_co
     return out;
 }
 
+// A declared column that the row lacks, beside a similar one without a type, is a typo.
+std::expected<void, std::string> check_names(const document& row,
+                                             std::span<const test_column> columns) {
+    for (const auto& [name, content] : row.members()) {
+        if (std::ranges::count(columns, name, &test_column::name) > 0) continue;
+        for (const auto& each : columns) {
+            const std::string_view known[] = {name};
+            if (row.find(each.name) == nullptr && !base::nearest_of(known, each.name).empty())
+                return std::unexpected(fmt::format(
+                    R"({}: the input has no column "{}"; did you mean "{}"? If not, give that one )"
+                    "a type too",
+                    each.place, each.name, name));
+        }
+    }
+    return {};
+}
+
 }  // namespace
 
 std::expected<connect::pipeline::test_record, std::string> with_types(
@@ -67,6 +85,8 @@ std::expected<connect::pipeline::test_record, std::string> with_types(
     const bool is_change = value->find("op") != nullptr && value->find("source") != nullptr;
     auto row = is_change ? (*value)[(*value)["after"].is_object() ? "after" : "before"]
                          : document::object();
+    if (auto named = check_names(is_change ? row : *value, types.columns); !named)
+        return std::unexpected(named.error());
     if (!is_change) {
         for (const auto& each : *columns)
             row.set(each.name, {});
