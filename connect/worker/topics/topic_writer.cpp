@@ -54,6 +54,10 @@ std::string missing_right(std::int16_t code, const std::string& transactional_id
     return "; the task needs Write on the transactional id " + transactional_id;
 }
 
+bool truncates_keyed_rows(const kafka::record& what) {
+    return std::ranges::count(what.headers, data::keyed_rows_header, &kafka::header::key) > 0;
+}
+
 }  // namespace
 
 topic_writer::~topic_writer() {
@@ -212,9 +216,7 @@ write_result topic_writer::make_topic(const kafka::record& first) {
     auto wanted = spec_of(name);
     if (!setup_.component->compact) return create(std::move(wanted));
     // Records without keys cannot be compacted, so all of them are kept.
-    const bool has_keys = first.key || std::ranges::any_of(first.headers, [](const auto& each) {
-                              return each.key == data::keyed_rows_header;
-                          });
+    const bool has_keys = first.key || truncates_keyed_rows(first);
     const auto [setting, value] =
         has_keys ? std::pair("cleanup.policy", "compact") : std::pair("retention.ms", "-1");
     if (kafka::value_of(wanted.configs, setting).empty())
@@ -307,8 +309,12 @@ bool topic_writer::is_partitioned(const kafka::record& what) {
 void topic_writer::adapt(kafka::record& what, std::int64_t now_ms, data::arena& memory) {
     const auto& limits = limits_of(what);
     const auto& component = *setup_.component;
-    if (limits.needs_key && !what.key && component.compact) [[unlikely]] {
-        // A truncate, for example. With a unique key it is never compacted away.
+    // With a unique key, a truncate is never compacted away, also if compaction is enabled later.
+    const auto is_exact_truncate = [&] {
+        return truncates_keyed_rows(what) && component.settings.text("format") == "exact";
+    };
+    if (!what.key && ((limits.needs_key && component.compact) || is_exact_truncate()))
+        [[unlikely]] {
         const auto key =
             fmt::format(R"({}:"{}-{}"}})", data::generated_key_prefix, now_ms, ++keys_made_);
         what.key = base::as_bytes(memory.copy(key));

@@ -130,8 +130,9 @@ class event_writer::state {
         change.of = &table;
         (void)row(change, nullptr, place);
         options_.skipped = std::move(skipped);
-        if (!record_key(table, options_).empty()) mark(connect::data::keyed_rows_header);
-        if (options_.format != event_format::exact) reloading_.emplace(table_->topic());
+        if (options_.format == event_format::exact) return;
+        mark_keyed(table);
+        reloading_.emplace(table_->topic());
     }
 
     void begin(const transaction_context& in) {
@@ -506,7 +507,12 @@ class event_writer::state {
         truncates_.push_back({std::string(table_->topic()), static_cast<std::int64_t>(rows_)});
         add(table_->topic(), sdk::null_value(),
             event(operation::truncate, nullptr, false, nullptr));
+        if (options_.format == event_format::exact) mark_keyed(*relation_);
         return {};
+    }
+
+    void mark_keyed(const relation& table) {
+        if (!record_key(table, options_).empty()) mark(connect::data::keyed_rows_header);
     }
 
     std::string_view refuse(std::span<const cell> cells) {
