@@ -303,6 +303,10 @@ topic_users users_of(const component_list& all, const component& source, const s
             if (!reads(*each, input, topic)) continue;
             out.loses_definitions |= reaches_copy_without_definitions(
                 all, {each, &input}, event_path().after_steps(source), passed);
+            out.has_view |= each->is_stateful && !event_path().after_steps(source).may_be_stream &&
+                            std::ranges::any_of(each->routes, [&](const auto& route) {
+                                return route.from == input && !route.is_log;
+                            });
             const auto* keeper = find_keeper(all, *each, input, seen);
             if (keeper == nullptr) continue;
             (each->kind == component_kind::transform ? out.view : out.copy) =

@@ -50,6 +50,7 @@ struct topic_users {
     // Its records are captured rows without their operation, or stateless results of those.
     bool has_unwrapped_rows = false;
     bool loses_definitions = false;  // a copy gets its rows without definition events
+    bool has_view = false;           // stateful SQL reads it as a table
 };
 
 }  // namespace weir::connect::pipeline

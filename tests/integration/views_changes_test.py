@@ -262,6 +262,18 @@ def renamed_large_column(views):
 
 
 @full_scenario
+def truncate_survives_later_compaction(views):
+    views.source(ITEMS)
+    views.capture = {"format": "exact"}
+    views.add("sums", "kind", SUMS)
+    views.run()
+    views.agree()
+    views.commit("truncate items")
+    keys = [each.key() for each in views.records("items", 5) if b'"op":"t"' in each.value()]
+    assert len(keys) == 1 and keys[0]
+
+
+@full_scenario
 def name_of_a_former_column(views):
     views.source(ITEMS + "alter table items add m int; update items set m = n + 10")
     views.capture = {"format": "exact"}
@@ -270,6 +282,19 @@ def name_of_a_former_column(views):
     views.agree()
     views.commit("alter table items drop n; alter table items rename m to n",
                  "alter table items drop n, add n int default 7")
+
+
+@full_scenario
+def name_of_a_former_column_in_a_stream(views):
+    views.source(ITEMS + "alter table items add note text")
+    views.capture = {"format": "exact"}
+    views.add("changes", "", "select count(*) as n from items where _op <> 'd'",
+              "select count(*) as n from items")
+    views.run()
+    views.agree()
+    views.commit("alter table items drop note; insert into items values (98)",
+                 "alter table items add note text; insert into items values (99)")
+    views.silent(seconds=3)
 
 
 @full_scenario

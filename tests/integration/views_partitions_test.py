@@ -1,6 +1,9 @@
 """Goal: SQL that names a partitioned table equals Postgres, although each partition has its own
 topic. Method: partitions are added, dropped and altered under running views."""
+import contextlib
 import datetime
+
+import psycopg2
 
 from pipeline_process import weir
 from sync_pair import full_scenario, scenario
@@ -195,6 +198,51 @@ def loads_reach_views_of_views(views):
 @full_scenario
 def swapped_columns_of_partitions(views):
     changes_without_events(views, SWAP, "alter table payment drop amount, add amount int default 3")
+
+
+@full_scenario
+def catalog_that_cannot_be_read(views):
+    views.source(TABLES + """; create table ledger(id int primary key, total numeric);
+        insert into ledger values (1, 210)""")
+    gap = views.add("gap", "id", "select *, (select sum(amount) from payment) - total as gap "
+                    "from ledger")
+    views.run()
+    views.agree()
+    server, allow = views.source.server, f"alter database {views.name} allow_connections "
+    views.until(lambda: views.weir.metric("weir_postgres_slot_lag_bytes") is not None,
+                "the watch has its session")
+    server.sql(allow + "false")
+    views.source("""drop table payment_1;
+        update ledger set total = (select sum(amount) from payment)""")
+    views.until(lambda: "cannot check the tables" in views.weir.page("/health"), "the problem")
+    views.silent()
+    server.sql(allow + "true")
+    views.agree()
+    assert {each["gap"] for each in gap.values()} == {0}
+
+
+@full_scenario
+def pending_detach_and_foreign_partition(views):
+    views.source(TABLES)
+    sums = views.add("sums", "month", SUMS)
+    views.run()
+    views.agree()
+    with contextlib.closing(psycopg2.connect(views.source.dsn)) as reader:
+        reader.cursor().execute("select from payment")
+        views.source("set statement_timeout = '500ms'")
+        with contextlib.suppress(psycopg2.errors.QueryCanceled):
+            views.source("alter table payment detach partition payment_1 concurrently")
+        views.source("reset statement_timeout")
+    assert views.source.value("select count(*) from pg_inherits where inhdetachpending") == 1
+    views.agree()
+    views.source("""create foreign data wrapper none_at_all;
+        create server nowhere foreign data wrapper none_at_all;
+        create table log(month int) partition by list (month);
+        create table log_1 partition of log for values in (1);
+        create foreign table log_2 partition of log for values in (2) server nowhere""")
+    sums.sql = "select month, count(*) as n from log group by month"
+    views.run()
+    views.blocked(sums, "must capture it and all its partitions")
 
 
 @full_scenario

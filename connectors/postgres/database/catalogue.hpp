@@ -195,6 +195,8 @@ struct table_facts {
         std::vector<std::string> primary_key = {};
         std::vector<std::string> required = {};  // its NOT NULL columns
         std::string primary_key_name = {};
+        bool is_detach_pending = false;  // its queries already omit the table
+        bool has_foreign_partition = false;
     };
     relation of;                           // without generated columns
     std::vector<std::string> generated;    // names of generated columns

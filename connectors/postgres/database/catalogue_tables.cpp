@@ -213,9 +213,11 @@ database_result<void> read_file_writers(sql_session& on, const string& ids,
 database_result<void> read_ancestors(sql_session& on, const string& ids, const tables_by_id& into) {
     const auto got = query_tables(
         on,
-        "WITH RECURSIVE up(id, above, depth) AS (SELECT inhrelid, inhparent, 1 FROM pg_inherits "
-        "WHERE inhrelid = ANY ($1::oid[]) UNION SELECT up.id, i.inhparent, depth + 1 FROM up "
-        "JOIN pg_inherits i ON i.inhrelid = up.above) "
+        "WITH RECURSIVE link AS NOT MATERIALIZED (SELECT inhrelid, inhparent, "
+        "to_jsonb(i) ->> 'inhdetachpending' IS NOT DISTINCT FROM 'true' AS leaves "
+        "FROM pg_inherits i), up(id, above, depth, leaves) AS (SELECT inhrelid, inhparent, 1, "
+        "leaves FROM link WHERE inhrelid = ANY ($1::oid[]) UNION SELECT up.id, i.inhparent, "
+        "depth + 1, up.leaves OR i.leaves FROM up JOIN link i ON i.inhrelid = up.above) "
         "SELECT up.id, c.oid, n.nspname, c.relname, ARRAY(SELECT attnum || ' ' || attname "
         "FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped) AS columns,"
         " (SELECT pg_get_expr(p.relpartbound, p.oid) FROM pg_class p JOIN pg_inherits i "
@@ -226,9 +228,11 @@ database_result<void> read_ancestors(sql_session& on, const string& ids, const t
         "pg_attribute WHERE conrelid = c.oid AND contype = 'p' AND attrelid = c.oid "
         "AND attnum = number ORDER BY place) AS key, ARRAY(SELECT attname FROM pg_attribute WHERE "
         "attrelid = c.oid AND attnum > 0 AND attnotnull) AS required, "
-        "(SELECT conname FROM pg_constraint WHERE conrelid = c.oid AND contype = 'p') AS key_name "
-        "FROM (SELECT id, above, min(depth) AS depth FROM up GROUP BY 1, 2) up JOIN pg_class c ON "
-        "c.oid = up.above "
+        "(SELECT conname FROM pg_constraint WHERE conrelid = c.oid AND contype = 'p') AS key_name, "
+        "leaves, c.oid IN (SELECT relid::oid FROM pg_class f, pg_partition_ancestors(f.oid) "
+        "WHERE f.relkind = 'f' AND f.relispartition) AS has_foreign "
+        "FROM (SELECT id, above, min(depth) AS depth, bool_or(leaves) AS leaves FROM up "
+        "GROUP BY 1, 2) up JOIN pg_class c ON c.oid = up.above "
         "JOIN pg_namespace n ON n.oid = c.relnamespace ORDER BY c.oid",
         ids);
     if (!got) return std::unexpected(got.error());
@@ -243,6 +247,8 @@ database_result<void> read_ancestors(sql_session& on, const string& ids, const t
         above.own_bound = row.text("own_bound");
         above.primary_key = row.array("key");
         above.primary_key_name = row.text("key_name");
+        above.is_detach_pending = row.is_true("leaves");
+        above.has_foreign_partition = row.is_true("has_foreign");
         above.required = row.array("required");
         for (const auto& each : row.array("columns"))
             above.columns.emplace_back(each.substr(each.find(' ') + 1),

@@ -18,10 +18,10 @@ std::map<std::string, partition_lists::list> partition_lists::lists_of(
     for (const auto& each : captured.tables) {
         for (const auto& ancestor : each.ancestors) {
             const auto parent = parents.find(ancestor.id);
-            if (parent == parents.end() || each.kind != 'r') continue;
+            if (parent == parents.end() || each.kind != 'r' || ancestor.is_detach_pending) continue;
             parent->second->topics.insert(topic_of(each.of, names));
             parent->second->links[each.of.id] = each.links;
-            parent->second->is_complete &= each.captured;
+            parent->second->is_complete &= each.captured && !ancestor.has_foreign_partition;
         }
     }
     return out;

@@ -158,6 +158,7 @@ void table_follower::begin_backfill() {
     std::set<std::string> waiting(owed.forbidden.begin(), owed.forbidden.end());
     waiting.insert(owed.unread.begin(), owed.unread.end());
     loading_.note_survey(std::move(waiting));
+    suspects_all_ = false;
     if (needs_survey_) {
         loading_.add_waiting(owed.whole);
         const auto& added = task_.opened.captured.listed.added;
@@ -223,9 +224,15 @@ void table_follower::take_other_tables() {
 
 void table_follower::look_for_ddl() {
     if (task_.opened.is_former || task_.opened.exporter) return;
-    if (probe_.finds_change(*task_.opened.catalogue, task_.opened.captured.stamp,
-                            task_.events->last_transaction()))
-        (void)adopt_survey();
+    const auto& captured = task_.opened.captured;
+    if (!probe_.finds_change(*task_.opened.catalogue, captured.stamp,
+                             task_.events->last_transaction()))
+        return;
+    if (adopt_survey() || std::exchange(suspects_all_, true)) return;
+    // Any table may have changed without events.
+    for (const auto& each : captured.tables) {
+        if (each.captured && !(captured.via_root && each.root != 0)) suspect(each.of);
+    }
 }
 
 // False: the survey failed, now or a short while ago.

@@ -53,6 +53,7 @@ class table_follower {
     std::vector<std::string> forbidden_;           // tables whose back-fill waits for a privilege
     bool needs_survey_ = false;
     bool has_fresh_survey_ = false;
+    bool suspects_all_ = false;
     clock::time_point tables_due_;  // after a survey that failed
     std::optional<open_failure> lost_server_;
 };
