@@ -310,9 +310,12 @@ typedef struct weir_host {
     /* For a sink whose records have lost that field: 1 if an earlier component may have excluded
        it. May be null, or beyond `size`. */
     uint8_t (*may_exclude)(void* context, weir_text topic, weir_text field);
-    /* For a source: 1 if SQL keeps the rows of `topic`, as the source names it, in a view or a
-       copy. May be null, or beyond `size`. */
+    /* For a source: 1 if stateful SQL reads `topic`, as the source names it, as a table. May be
+       null, or beyond `size`. */
     uint8_t (*has_view)(void* context, weir_text topic);
+    /* For a sink: 1 if a rule, a step or SQL of the pipeline may change this field of a row, but
+       not of its key. `topic` is its input. May be null, or beyond `size`. */
+    uint8_t (*may_change)(void* context, weir_text topic, weir_text field);
 } weir_host;
 
 /* Reports a problem found by check(). `option` is empty if the problem concerns the whole

@@ -337,6 +337,12 @@ bool component_graph::may_exclude(const pipeline::component& sink,
     return pipeline::may_exclude(all(), sink, field);
 }
 
+bool component_graph::may_change(const pipeline::component& sink,
+                                 const pipeline::input_field& field) const {
+    const std::lock_guard lock(mutex_);
+    return pipeline::may_change(all(), sink, field);
+}
+
 std::string component_graph::check_reader_masks(const pipeline::component& writer,
                                                 const pipeline::former_output& former) const {
     const std::lock_guard lock(mutex_);

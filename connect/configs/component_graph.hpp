@@ -50,6 +50,7 @@ class component_graph {
     pipeline::topic_users users_of(source_topic wanted) const;
     // Takes linear time for each transform that leads to the sink.
     bool may_exclude(const pipeline::component& sink, const pipeline::input_field& field) const;
+    bool may_change(const pipeline::component& sink, const pipeline::input_field& field) const;
     // These call their namesakes in `pipeline`, and take linear time.
     bool feeds_a_table(const std::string& transform) const;
     pipeline::topic_shape shape_of(const std::string& topic) const;

@@ -69,6 +69,9 @@ member::member(driver_options given, const identity& self)
     worker.may_exclude = [this](const auto& sink, const auto& field) {
         return components.graph()->may_exclude(sink, field);
     };
+    worker.may_change = [this](const auto& sink, const auto& field) {
+        return components.graph()->may_change(sink, field);
+    };
     worker.admit_masks = [this](const auto& now) { return admit_masks(now); };
     worker.check_reader_masks = [this](const auto& writer, const auto& former) {
         return components.graph()->check_reader_masks(writer, former);

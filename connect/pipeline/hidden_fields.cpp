@@ -185,7 +185,56 @@ struct exclusion_search {
     }
 };
 
+// Whether the text has the name as a whole word, in any case.
+bool mentions(std::string_view written, std::string_view field) {
+    const auto text = base::lower(written);
+    const auto name = base::lower(field);
+    const auto is_in_word = [&](std::size_t at) {
+        return at < text.size() && (base::is_alphanumeric(text[at]) || text[at] == '_');
+    };
+    for (auto at = text.find(name); at != text.npos; at = text.find(name, at + 1)) {
+        if (!is_in_word(at - 1) && !is_in_word(at + name.size())) return true;
+    }
+    return false;
+}
+
+bool changes_field(const component& of, const input_field& field) {
+    const auto names_it = [&](const std::string& text) { return mentions(text, field.name); };
+    for (const auto* rules : {"columns.mask", "columns.hash", "columns.truncate", "column"}) {
+        if (std::ranges::any_of(list_of(of, rules), names_it)) return true;
+    }
+    const auto option_names_it = [&](const auto& each) {
+        return each.first != "include" && each.first != "whitelist" && names_it(each.second);
+    };
+    const auto changes_it = [&](const data::transform_step& step) {
+        return changes_values(step) && !step.type.ends_with("$Key") &&
+               std::ranges::any_of(step.options, option_names_it);
+    };
+    return std::ranges::any_of(of.smt, changes_it) ||
+           hiding_by_steps(of, "", {field.name}) != WEIR_FIELD_CLEAR;
+}
+
+bool is_changed_upstream(const component_list& all, const input_field& field,
+                         std::set<const component*>& seen) {
+    return std::ranges::any_of(all, [&](const component* writer) {
+        if (!may_write(*writer, field.topic) || !seen.insert(writer).second) return false;
+        // A view makes its keys from its results.
+        const auto changes_it = [&](const data::stream_route& route) {
+            const auto is_it = [&](const auto& each) { return each == field.name || each == "*"; };
+            return !writer->is_stateful &&
+                   (std::ranges::any_of(route.computed, is_it) ||
+                    is_changed_upstream(all, {route.from, field.name}, seen));
+        };
+        return changes_field(*writer, field) || std::ranges::any_of(writer->routes, changes_it);
+    });
+}
+
 }  // namespace
+
+bool may_change(const component_list& all, const component& sink, const input_field& field) {
+    std::set<const component*> seen;
+    return changes_field(sink, field) || is_changed_upstream(all, field, seen);
+}
 
 weir_field_hiding hiding_of(const component& sink, const input_field& field) {
     return hiding_by_steps(sink, field.topic, {field.name});

@@ -68,7 +68,7 @@ class host {
         return from_->loses_definitions != nullptr &&
                from_->loses_definitions(from_->context, text(topic)) != 0;
     }
-    // For a source: whether SQL keeps the topic's rows, in a view or a copy.
+    // For a source: whether stateful SQL reads the topic as a table.
     bool has_view(std::string_view topic) const {
         if (from_ == nullptr || from_->size <= offsetof(weir_host, has_view)) return false;
         return from_->has_view != nullptr && from_->has_view(from_->context, text(topic)) != 0;
@@ -85,6 +85,12 @@ class host {
         if (from_ == nullptr || from_->size <= offsetof(weir_host, may_exclude)) return false;
         return from_->may_exclude != nullptr &&
                from_->may_exclude(from_->context, text(topic), text(field)) != 0;
+    }
+    // For a sink: whether the pipeline may change this field of a row, but not of its key.
+    bool may_change(std::string_view topic, std::string_view field) const {
+        if (from_ == nullptr || from_->size <= offsetof(weir_host, may_change)) return false;
+        return from_->may_change != nullptr &&
+               from_->may_change(from_->context, text(topic), text(field)) != 0;
     }
 
   private:

@@ -95,7 +95,8 @@ class sql_transform final : public data::stream_transform, public data::row_retr
         data::stream_route route{.from = sql::topic_of(syntax)->name,
                                  .to = is_routed ? "" : syntax.into,
                                  .at = sql::topic_of(syntax)->at,
-                                 .aliases = sql::aliases_of(syntax)};
+                                 .aliases = sql::aliases_of(syntax),
+                                 .computed = sql::computed_outputs(syntax)};
         if (const auto misfit = plan ? (*plan)->avro_misfit() : plan.error())
             route.needs_types = {misfit->at, misfit->text};
         statements_.push_back({std::move(syntax), std::move(route), std::move(plan)});

@@ -18,6 +18,7 @@ bool key_watch::compare(const weir_value& key, const weir_value& row, const colu
     if (in_key == nullptr) return false;
     auto& known = members_[plan.to->name];
     const auto* in_row = data::find_field(row, plan.to->name);
+    known.has_differed |= in_row != nullptr && data::is_null(*in_row);
     if (in_row != nullptr && !data::is_null(*in_row)) {
         of_key_.clear();
         of_row_.clear();

@@ -14,6 +14,7 @@ class key_watch {
     bool samples(const weir_schema* schema);
     // `key` is from key_object(). Returns whether the column's member is hidden from now on.
     bool compare(const weir_value& key, const weir_value& row, const column_plan& plan);
+    void hide(std::string_view name) { members_[std::string(name)].has_differed = true; }
 
     bool hides_any() const;
     weir_value without_hidden(const weir_value& key, data::arena& memory) const;

@@ -19,8 +19,7 @@ constexpr std::size_t carried_columns_max = 2000;
 constexpr std::size_t warnings_max = 1000;
 constexpr std::string_view unmatched_delete =
     "the delete would match no row, because the columns lack a member of its key, or have other "
-    "values or encodings, or no row has shown that they agree; "
-    "add \"_key text\" to schema, and mask the key if it is secret";
+    "values or encodings; add \"_key text\" to schema, and mask the key if it is secret";
 
 enum class record_kind : std::uint8_t {
     text,       // not a JSON object
@@ -189,8 +188,7 @@ bool record_table::hides_delete(const weir_record& record, const record_shape& s
         return false;
     reason_ = unmatched_delete;
     return !has_key_columns(key_bytes(record), layout, !is_tombstone) ||
-           (is_tombstone &&
-            state_of(record).keys.hides_any(key_object(key_bytes(record), memory_)));
+           (is_tombstone && state_of(record).keys.hides_any());
 }
 
 bool record_table::skips(const weir_record& record) {
@@ -206,17 +204,10 @@ bool record_table::skips(const weir_record& record) {
     if (!form.is_absent()) return key_bytes(record).starts_with(data::definition_key_prefix);
     const auto& deletes = state_of(record).last_deletes;
     const auto last = deletes.find(record.partition);
-    return last != deletes.end() && last->second.offset + 1 == record.offset &&
-           last->second.key == key_bytes(record);
-}
-
-std::optional<member_names> record_table::shown_keys(const std::string& topic) const {
-    const auto found = topics_.find(topic);
-    return found == topics_.end() ? std::nullopt : found->second.keys.findings();
-}
-
-void record_table::add_shown_keys(const std::string& topic, const member_names& names) {
-    topics_[topic].keys.add_earlier(names);
+    const bool follows_delete = last != deletes.end() && last->second.offset + 1 == record.offset &&
+                                last->second.key == key_bytes(record);
+    if (!follows_delete && options_.writes_tombstones) hide_changed_keys(record);
+    return follows_delete;
 }
 
 bool record_table::is_premature(const weir_record& record) {
@@ -375,14 +366,32 @@ void record_table::compare_with_key(const weir_record& record, const weir_value&
     for (const auto& each : plan.entries) {
         if (each.origin != origin::member || !state_of(record).keys.compare(key, row, each.plan))
             continue;
-        const auto& name = each.plan.to->name;
-        if (!warned_.contains("hidden key " + name))
-            warn("hidden key " + name,
-                 "column " + base::json::quoted(name) +
-                     " has other values or another encoding than the record's key, so it is null "
-                     "for a tombstone; match deletes by _key, which a mask of the value leaves "
-                     "clear");
+        warn_of_hidden_key(each.plan.to->name);
     }
+}
+
+// A tombstone may come before any row that shows a mask, and the pipeline may have been edited.
+void record_table::hide_changed_keys(const weir_record& record) {
+    auto& topic = state_of(record);
+    if (!options_.may_change || std::exchange(topic.asked_in_batch, batch_) == batch_) return;
+    const data::arena::scope freed(memory_);
+    const auto key = key_object(key_bytes(record), memory_);
+    if (key.kind != WEIR_MAP) return;
+    const auto members = data::items(key);
+    for (std::size_t at = 0; at < members.size(); at += 2) {
+        const std::string name(data::text(members[at]));
+        if (!options_.may_change(name)) continue;
+        topic.keys.hide(name);
+        warn_of_hidden_key(name);
+    }
+}
+
+void record_table::warn_of_hidden_key(const std::string& name) {
+    if (warned_.contains("hidden key " + name)) return;
+    warn("hidden key " + name,
+         "column " + base::json::quoted(name) +
+             " has other values or another encoding than the record's key, so it is null for a "
+             "tombstone; match deletes by _key, which a mask of the value leaves clear");
 }
 
 void record_table::plan_columns(const record_shape& shape, const file_columns& columns,

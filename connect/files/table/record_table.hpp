@@ -24,6 +24,7 @@ class record_table {
     explicit record_table(table_options options);
     ~record_table();
 
+    void start_batch() { ++batch_; }
     // Whether the record is no row at all, such as the tombstone after a delete event. Call it for
     // each record, in order.
     bool skips(const weir_record& record);
@@ -39,9 +40,6 @@ class record_table {
     enum class verdict : std::uint8_t { added, bad, needs_columns };
     // Appends a row unless the verdict is another than `added`.
     verdict append(const weir_record& record, file_columns& columns, column_batch& into);
-    // The key members that tombstones may show, as the rows so far have proved; see key_watch.
-    std::optional<member_names> shown_keys(const std::string& topic) const;
-    void add_shown_keys(const std::string& topic, const member_names& names);
     // Of the last bad record.
     const std::string& reason() const { return reason_; }
 
@@ -59,6 +57,7 @@ class record_table {
         const weir_schema* latest_schema = nullptr;
         bool has_complete_row = false;
         key_watch keys;
+        std::uint64_t asked_in_batch = 0;
         struct delete_event {
             std::int64_t offset = 0;
             std::string key;
@@ -82,6 +81,8 @@ class record_table {
     void warn_of_names(const table_layout& layout);
     void warn_of_record(const weir_record& record, const row_plan& plan);
     void compare_with_key(const weir_record& record, const weir_value& row, const row_plan& plan);
+    void hide_changed_keys(const weir_record& record);
+    void warn_of_hidden_key(const std::string& name);
     void warn(const std::string& subject, std::string text);
 
     table_options options_;
@@ -95,6 +96,7 @@ class record_table {
     std::vector<weir_value> unchanged_;
     std::vector<std::pair<std::size_t, std::size_t>> row_begins_;  // in each leaf
     std::string reason_;
+    std::uint64_t batch_ = 1;
     std::uint64_t unfit_count_ = 0;
     std::set<std::string> warned_;
     std::vector<std::string> warnings_;

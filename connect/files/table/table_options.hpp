@@ -1,6 +1,8 @@
 // table_options: how a sink chooses its columns. Pure.
 #pragma once
 
+#include <functional>
+
 #include "connect/files/table/table_layout.hpp"
 #include "connect/sdk/settings.hpp"
 
@@ -13,6 +15,8 @@ struct table_options {
     bool rejects_unfit = false;
     bool writes_tombstones = true;
     bool separates_topics = true;  // false: the files of all topics have the same columns
+    // Whether the pipeline may change this member of the current record's row. May be empty.
+    std::function<bool(std::string_view member)> may_change = {};
 };
 
 // Each has an option and what is wrong with it.

@@ -87,7 +87,8 @@ plugin_host::plugin_host(const task_setup& setup)
              .loses_definitions = &plugin_host::loses_definitions,
              .hiding_of = &plugin_host::hiding_of,
              .may_exclude = &plugin_host::may_exclude,
-             .has_view = &plugin_host::has_view};
+             .has_view = &plugin_host::has_view,
+             .may_change = &plugin_host::may_change};
 }
 
 void plugin_host::log(void* context, std::uint32_t level, weir_text line) {
@@ -146,7 +147,7 @@ std::uint8_t plugin_host::loses_definitions(void* context, weir_text topic) {
 
 std::uint8_t plugin_host::has_view(void* context, weir_text topic) {
     return static_cast<const plugin_host*>(context)->has_users(
-        topic, [](const pipeline::topic_users& users) { return !users.view.empty(); });
+        topic, [](const pipeline::topic_users& users) { return users.has_view; });
 }
 
 std::uint8_t plugin_host::hiding_of(void* context, weir_text topic, weir_text field) {
@@ -154,6 +155,14 @@ std::uint8_t plugin_host::hiding_of(void* context, weir_text topic, weir_text fi
     if (!self->component_) return WEIR_FIELD_CLEAR;
     return pipeline::hiding_of(*self->component_,
                                {std::string(data::view(topic)), std::string(data::view(field))});
+}
+
+std::uint8_t plugin_host::may_change(void* context, weir_text topic, weir_text field) {
+    const auto* self = static_cast<const plugin_host*>(context);
+    if (!self->component_ || !self->options_ || !self->options_->may_change) return 0;
+    const pipeline::input_field asked{std::string(data::view(topic)),
+                                      std::string(data::view(field))};
+    return self->options_->may_change(*self->component_, asked) ? 1 : 0;
 }
 
 std::uint8_t plugin_host::may_exclude(void* context, weir_text topic, weir_text field) {

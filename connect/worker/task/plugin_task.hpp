@@ -54,6 +54,7 @@ class plugin_host {
     static std::uint8_t hiding_of(void* context, weir_text topic, weir_text field);
     static std::uint8_t may_exclude(void* context, weir_text topic, weir_text field);
     static std::uint8_t has_view(void* context, weir_text topic);
+    static std::uint8_t may_change(void* context, weir_text topic, weir_text field);
 
     using users_test = bool (*)(const pipeline::topic_users&);
     std::uint8_t has_users(weir_text topic, users_test is_wanted) const;

@@ -72,6 +72,9 @@ struct worker_options {
     // See pipeline::may_exclude(). Does not wait; may be empty.
     std::function<bool(const pipeline::component& sink, const pipeline::input_field& field)>
         may_exclude;
+    // See pipeline::may_change(). Does not wait; may be empty.
+    std::function<bool(const pipeline::component& sink, const pipeline::input_field& field)>
+        may_change;
     // See pipeline::mask_history::admit(). May write a file; may be empty.
     std::function<std::string(const pipeline::component& now)> admit_masks;
     // See pipeline::check_reader_masks(). Does not wait; may be empty.

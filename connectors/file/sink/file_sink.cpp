@@ -82,8 +82,9 @@ file_sink::file_sink(const sdk::host& host, sink_options options, std::unique_pt
       spill_(options_.data_dir),
       now_ms_(clock_()) {
     if (options_.store) bucket_ = std::make_unique<bucket_writer>(host_, options_, spill_);
-    if (options_.table)
-        parquet_ = std::make_unique<parquet_format>(*options_.parquet_library, options_);
+    if (!options_.table) return;
+    options_.table->may_change = [this](auto name) { return host_.may_change(input_topic_, name); };
+    parquet_ = std::make_unique<parquet_format>(*options_.parquet_library, options_);
 }
 
 // Files that are not finished stay hidden; who opens the partition next removes them.
@@ -560,6 +561,7 @@ void file_sink::report_left_out(slot& of) {
 sdk::outcome file_sink::put(std::span<const weir_record> records, std::span<weir_result> results) {
     now_ms_ = clock_();
     renew_locks();
+    if (parquet_) parquet_->table.start_batch();
     is_again_ = again_;
     if (!again_) refused_.clear();
     again_ = true;

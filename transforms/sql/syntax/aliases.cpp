@@ -239,4 +239,18 @@ std::vector<std::pair<std::string, std::string>> aliases_of(const select_stateme
     return {out.begin(), out.end()};
 }
 
+std::vector<std::string> computed_outputs(const select_statement& statement) {
+    const auto& from = statement.from;
+    if (from.empty() || from.front().select || !from.front().columns.empty()) return {"*"};
+    std::vector<std::string> out;
+    for (const auto& each : statement.outputs) {
+        const auto& value = each.value;
+        if (value.kind == node_kind::column &&
+            (each.name.empty() || each.name == value.names.back()))
+            continue;
+        out.push_back(each.name == "_value" ? "*" : output_name(each));
+    }
+    return out;
+}
+
 }  // namespace weir::transforms::sql

@@ -29,6 +29,24 @@ input_field field(const std::string& name) {
     return {.topic = "db.public.items", .name = name};
 }
 
+TEST(may_change, finds_rules_steps_and_sql_that_name_the_field) {
+    const auto clear = capture("columns.mask", "public.items.user_id");
+    const auto masking = capture("columns.mask", "public.items.id");
+    const auto sink = copy({replace("include", "id,note")});
+    EXPECT_FALSE(may_change({&clear, &sink}, sink, field("id")));
+    EXPECT_TRUE(may_change({&masking, &sink}, sink, field("id")));
+    EXPECT_TRUE(may_change({&clear, &sink}, sink, field("other")));
+    EXPECT_TRUE(may_change({&clear}, copy({replace("renames", "note:id")}), field("id")));
+
+    component sql = {.kind = component_kind::transform, .name = "sql", .from = {"db.public.items"}};
+    sql.routes = {{.from = "db.public.items", .to = "out", .computed = {"note"}}};
+    EXPECT_TRUE(may_change({&clear, &sql}, sink, {"out", "note"}));
+    EXPECT_FALSE(may_change({&clear, &sql}, sink, {"out", "id"}));
+    EXPECT_TRUE(may_change({&masking, &sql}, sink, {"out", "id"}));
+    sql.is_stateful = true;
+    EXPECT_FALSE(may_change({&masking, &sql}, sink, {"out", "id"}));
+}
+
 TEST(may_exclude, follows_a_rule_through_a_rename) {
     const auto sink = copy({replace("renames", "a:z")});
     for (const auto& source : {capture("columns.exclude", "public.*.a"),
