@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/text/lists.hpp"
 #include "connectors/iceberg/table/committer.hpp"
 
 namespace weir::connectors::iceberg {
@@ -110,10 +111,16 @@ result<> iceberg_sink::maintain() {
 void iceberg_sink::report() {
     const auto& host = context_.waits.host();
     auto problem = maintenance_.problem();
+    std::vector<std::string> damaged;
     for (auto* each : tables_.all()) {
         report_table(host, *each);
-        if (!each->ledger.problem.empty())
-            problem = "table " + each->name().text() + ": " + each->ledger.problem;
+        if (each->ledger.problem.empty()) continue;
+        problem =
+            "table " + damaged.emplace_back(each->name().text()) + ": " + each->ledger.problem;
+    }
+    if (damaged.size() > 1) {
+        damaged.pop_back();
+        problem += ". The property weir.problem has those of " + base::join(damaged, ", ");
     }
     host.set_problem(problem);
     const auto& counts = context_.counts;

@@ -9,6 +9,7 @@ from iceberg_pipeline import main
 # isort: split
 import pyarrow
 from confluent_kafka.admin import AdminClient, ConfigResource
+from pyiceberg.types import StringType
 
 from pipeline_process import weir
 from postgres_capture import component
@@ -167,18 +168,31 @@ def rollback_ends_the_problem_of_foreign_rows(lake):
 
 
 @full_scenario
-def column_that_another_engine_drops(lake):
+def column_that_another_engine_drops(lake, adds_it=False, change=""):
     tables = lake.use_catalog().client()
     lake.source(PEOPLE + ", (2, 'other')")
     lake.capture()
     lake.agree("t")
     tables.load_table("public.t").update_schema().delete_column("ssn").commit()
-    lake.source("update t set ssn = 'a' where id = 1")
+    if adds_it:
+        tables.load_table("public.t").update_schema().add_column("ssn", StringType()).commit()
+    lake.source(change or "update t set ssn = 'a' where id = 1")
     lake.problem("another program has dropped or renamed its column")
     done = weir("snapshot", "shop", "public.t", "--file", lake.weir.file)
     assert done.returncode == 0, done
     lake.agree("t")
     lake.until(lake.is_healthy, "the problem ends")
+
+
+@full_scenario
+def column_that_another_engine_replaces(lake):
+    column_that_another_engine_drops(lake, adds_it=True)
+
+
+@full_scenario
+def dropped_column_that_the_source_renames(lake):
+    column_that_another_engine_drops(lake, change="""alter table t rename ssn to code;
+        update t set code = 'a' where id = 1""")
 
 
 @scenario

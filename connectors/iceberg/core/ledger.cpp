@@ -35,10 +35,21 @@ result<> read_progress(const property_map& from, table_ledger& into) {
     return {};
 }
 
+json by_id_json(const std::map<int, std::string>& texts) {
+    auto out = json::object();
+    for (const auto& [id, text] : texts)
+        out.set(std::to_string(id), text);
+    return out;
+}
+
+std::map<int, std::string> read_by_id(const json& object) {
+    std::map<int, std::string> out;
+    for (const auto& [id, text] : object.members())
+        out[base::parse_number<int>(id).value_or(0)] = text.string();
+    return out;
+}
+
 json definition_json(const table_ledger& ledger) {
-    auto origins = json::object();
-    for (const auto& [id, origin] : ledger.origins)
-        origins.set(std::to_string(id), origin);
     auto key = json::object();
     for (const auto& [name, source] : ledger.key_sources) {
         key.set(name, json::object({{"encoding", std::string(1, static_cast<char>(source.is))},
@@ -49,9 +60,9 @@ json definition_json(const table_ledger& ledger) {
     return json::object({{"version", definition_version},
                          {"owns_rows", ledger.owns_rows},
                          {"copy", ledger.is_copy},
-                         {"origins", std::move(origins)},
+                         {"origins", by_id_json(ledger.origins)},
                          {"absent", json::array_of(ledger.absent_fields)},
-                         {"written", json::array_of(ledger.written)},
+                         {"written", by_id_json(ledger.written)},
                          {"unwritten", properties_json(ledger.unwritten)},
                          {"key", std::move(key)},
                          {"partition_by", ledger.partition_by},
@@ -67,8 +78,7 @@ result<> read_definition(const std::string& text, table_ledger& into) {
         return refuse("its property weir.definition is damaged, or is of a later version of Weir");
     into.owns_rows = from["owns_rows"].is_true();
     into.is_copy = from["copy"].is_true();
-    for (const auto& [id, origin] : from["origins"].members())
-        into.origins[base::parse_number<int>(id).value_or(0)] = origin.string();
+    into.origins = read_by_id(from["origins"]);
     for (const auto& [name, source] : from["key"].members()) {
         const auto letter = source["encoding"].string();
         into.key_sources[name] = {
@@ -79,8 +89,7 @@ result<> read_definition(const std::string& text, table_ledger& into) {
     }
     for (const auto& each : from["absent"].items())
         into.absent_fields.insert(int_of(each));
-    for (const auto& each : from["written"].items())
-        into.written.emplace(each.string());
+    into.written = read_by_id(from["written"]);
     into.unwritten = read_properties(from["unwritten"]);
     into.partition_by = from["partition_by"].string();
     into.numeric = from["numeric"].string();
@@ -150,6 +159,7 @@ result<found_ledger> read_ledger(const table_metadata& table) {
         if (property_of(each->summary, sink_property) == out.ledger.sink) {
             progress = &each->summary;
             out.schema_id = each->schema_id;
+            out.ledger.written.clear();
             out.ledger.problem = property_of(each->summary, problem_property);
             break;
         }

@@ -31,8 +31,8 @@ struct table_ledger {
     bool owns_rows = false;  // the table was empty when the sink began
     bool is_copy = false;    // of a captured table or a view
     field_origins origins = {};
-    std::set<int> absent_fields = {};    // that the latest changes without a definition lack
-    std::set<std::string> written = {};  // the columns in which a copy's rows have values
+    std::set<int> absent_fields = {};         // that the latest changes without a definition lack
+    std::map<int, std::string> written = {};  // a copy's fields, as the sink has last named them
     // The columns that the options leave out, each with its origin if that is known.
     property_map unwritten = {};
     // How keys encode these columns. A tombstone does not say so.

@@ -62,21 +62,40 @@ void watch_columns(run_context& context, table& target, const std::vector<column
 void watch_lost_columns(const run_context& context, table& target,
                         const std::vector<column>& before, const wanted_table& wanted,
                         const weir_record& record) {
-    auto& written = target.ledger.written;
-    const bool is_captured = data::row_form(record.value).is_event();
-    for (const auto& each : target.columns()) {
-        const bool is_added = std::ranges::count(before, each.id, &column::id) == 0 &&
-                              std::ranges::count(before, each.name, &column::name) == 0;
-        if (!is_added || !written.contains(each.name) || target.is_empty()) continue;
-        target.note_problem(
-            "another program has dropped or renamed its column " + base::json::quoted(each.name) +
-                ", so older rows lack those values; run " +
-                (is_captured ? "weir snapshot" : "`weir reset " + context.options.name + "`"),
-            is_captured ? record.timestamp_ms : 0);
+    auto& ledger = target.ledger;
+    const auto& columns = target.columns();
+    const bool is_definition = wanted.by == wanted_by::definition;
+    std::map<int, std::string> now;
+    for (const auto& each : wanted.columns) {
+        const auto found = std::ranges::find(columns, each.is.name, &column::name);
+        if (found != columns.end()) now[found->id] = found->name;
     }
-    if (wanted.by == wanted_by::definition) written.clear();
-    for (const auto& each : wanted.columns)
-        written.insert(each.is.name);
+    const auto is_wanted = [&](int id, const std::string& name) {
+        const auto origin = ledger.origins.find(id);
+        return std::ranges::any_of(wanted.columns, [&](const wanted_column& each) {
+            return is_definition && origin != ledger.origins.end() ? each.origin == origin->second
+                                                                   : each.is.name == name;
+        });
+    };
+    std::string lost;
+    for (const auto& [id, name] : std::exchange(ledger.written, now)) {
+        const auto former = std::ranges::find(before, id, &column::id);
+        const bool is_untouched = former != before.end() && former->name == name;
+        const bool is_kept = now.contains(id) && (is_definition || now.at(id) == name);
+        if (!is_wanted(id, name)) {
+            // Later records may have it again.
+            if (!is_definition) ledger.written.try_emplace(id, name);
+        } else if (!is_untouched && !is_kept) {
+            lost = name;
+        }
+    }
+    if (lost.empty() || target.is_empty()) return;
+    const bool is_captured = data::row_form(record.value).is_event();
+    target.note_problem(
+        "another program has dropped or renamed its column " + base::json::quoted(lost) +
+            ", so older rows lack those values; run " +
+            (is_captured ? "weir snapshot" : "`weir reset " + context.options.name + "`"),
+        is_captured ? record.timestamp_ms : 0);
 }
 
 result<> check_numeric(const run_context& context, table& target, const wanted_table& wanted) {

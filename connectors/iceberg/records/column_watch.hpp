@@ -9,7 +9,7 @@ namespace weir::connectors::iceberg {
 void watch_columns(run_context& context, table& target, const std::vector<column>& before,
                    const wanted_table& wanted, const weir_record& record);
 
-// Likewise. Reports a problem if the sink had to add a column that it has written before.
+// Likewise. Reports a problem if another engine has dropped or renamed a field that it needs.
 void watch_lost_columns(const run_context& context, table& target,
                         const std::vector<column>& before, const wanted_table& wanted,
                         const weir_record& record);

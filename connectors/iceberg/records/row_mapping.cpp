@@ -171,7 +171,7 @@ void row_mapping::plan_key(const value_source& row, table& target) {
         // A tombstone may lack the key's types.
         if (shape_.is.is_of_view && source.is != encoding::untyped) remembered[name] = source;
         if (shape_.is.is_of_view && !shape_.is.is_removal && source.is == encoding::untyped &&
-            !shape_.is.has_text_key)
+            !shape_.is.has_text_key && member_source(row, name) == nullptr)
             context_.warn_once("key " + table_text_ + name,
                                "table " + table_text_ + ": column " + base::json::quoted(name) +
                                    " is only in the view's key, so it has the text of its JSON "
