@@ -93,6 +93,16 @@ def query_at_a_time(page, shop):
     page.click("button", "Run")
     page.find(".callout", "visits has no cuts")
     assert page.texts("td") == ["0"]
+    page.click("nav a", "Topics")
+    page.gone("textarea")
+    page.click("nav a", "SQL")
+    field = page.find("input[type=text]")
+    assert field.get_property("value") == "1 day ago"
+    field.send_keys(Keys.ENTER)
+    page.find(".callout", "visits has no cuts")
+    page.click("button", "Download CSV")
+    page.find(".callout", "Notice for the download")
+    assert len(page.all(".callout")) == 2
 
 
 SCENARIOS = [query_and_download, query_at_a_time]

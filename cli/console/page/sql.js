@@ -17,8 +17,9 @@ const EXAMPLES = [
     `SELECT _key, count(*) FROM ${from} GROUP BY 1 ORDER BY 2 DESC LIMIT 10`],
 ];
 
-// The text survives a visit to another view.
+// These survive a visit to another view.
 let query = "";
+let as_of = "";
 
 function examples(topics) {
   const readable = (topics.data?.topics ?? []).filter((each) => each.readable && !each.internal);
@@ -37,11 +38,14 @@ function select_error(editor, position) {
   editor.setSelectionRange(start, start + word.length);
 }
 
+function notices(title, job) {
+  return job?.notices && callout("muted", title, job.notices.map((each) => h("p", each)));
+}
+
 function query_box(page) {
   const topics = page.load("topics");
-  let editor, job, result;
+  let editor, job, result, result_job;
   let skip_errors = "skip_errors" in page.query;
-  let as_of = page.query.as_of ?? "";
 
   // With a format, the result is saved as a file.
   function run(format, explain) {
@@ -51,7 +55,7 @@ function query_box(page) {
     const body = {query, skip_errors, format, explain, as_of: as_of.trim() || undefined};
     const on_done = (done) => format && save_output(done, `query.${format}`);
     job = start_job(page, "sql", body, {on_done});
-    if (!format) result = sql_result(job);
+    if (!format) result = sql_result((result_job = job));
     job.finished.then(({position}) => {
       if (position != null && query === body.query) select_error(editor, position);
     });
@@ -80,6 +84,7 @@ function query_box(page) {
           type: "text", value: as_of, placeholder: "now, 2 hours ago, 2026-03-01 10:00", size: 30,
           title: "Reads captured tables and views as their rows at that time (UTC)",
           oninput: (event) => (as_of = event.target.value),
+          onkeydown: (event) => event.key === "Enter" && !event.ctrlKey && !event.metaKey && run(),
         })),
         job_progress(job) || h("span.muted.minor", "Ctrl+Enter"),
         h("div.row.actions",
@@ -89,7 +94,8 @@ function query_box(page) {
             button("Download CSV", () => run("csv")),
             button("Download JSON", () => run("json"))))))),
     job_problems(job, "The query failed"),
-    job?.notices && callout("muted", "Notice", job.notices.map((each) => h("p", each))),
+    job !== result_job && notices("Notice for the download", job),
+    notices("Notice", result_job),
     result ? result() : examples(topics),
   ];
 }
@@ -97,6 +103,7 @@ function query_box(page) {
 export function open(page) {
   page.title("SQL");
   query = page.query.q ?? query;
+  as_of = page.query.as_of ?? ("q" in page.query ? "" : as_of);
   const denied = refusal("records");
   const body = denied ? () => card({}, empty("You cannot run queries", denied)) : query_box(page);
   return () => [heading("SQL"), body()];
