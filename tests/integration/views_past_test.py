@@ -47,6 +47,18 @@ def recorded(views, query):
         f"select to_jsonb(answer)::text from ({query}) answer"))
 
 
+@full_scenario
+def view_that_follows_the_clock(views):
+    views.source("create table t(id int primary key, due timestamptz)")
+    due = views.add("due", "id", "select id from t where due > now()", stateful=True)
+    views.run()
+    views.commit("insert into t values (1, now() + interval '1 day')",
+                 "insert into t values (2, now() + interval '4 s')")
+    views.shows(due, [{"id": 1}])
+    done = ask(views, "select id from due", "now")
+    assert "due is read at its step of" in done.stderr, done
+
+
 def configure(views, topic, **settings):
     wanted = ConfigResource("topic", topic, {k.replace("_", "."): v for k, v in settings.items()})
     views.admin.alter_configs([wanted])[wanted].result()

@@ -308,6 +308,11 @@ std::vector<std::string> time_travel::notices() const {
                         cuts::history_topic, time_text(wanted_.time_us)));
     }
     for (const auto& [name, each] : found_.topics) {
+        // The clock and edits change a view without a cut of its source, unless it is paused.
+        const auto later_us = each.cut.content.time_us - found_.time_us;
+        if (!each.cut.content.is_of_source() && std::ranges::count(found_.apart, name) == 0 &&
+            (later_us > sql::second_us || later_us < -usual_lag_us))
+            out.push_back(name + " is read at its step of " + time_text(each.cut.content.time_us));
         if (std::ranges::binary_search(each.cut.content.unfinished, name))
             out.push_back("the latest load of " + name + " was stopped, so it may lack rows");
     }
