@@ -194,6 +194,8 @@ found credential_chain::role_source(const std::string& name, profile& keys, int 
 
 found credential_chain::from_container() {
     const std::string source = "the container";
+    if (!has_container())
+        return std::unexpected("the container has no AWS_CONTAINER_CREDENTIALS_RELATIVE_URI");
     const auto relative = environment("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI");
     const auto to = web::parse_url(
         relative.empty() ? environment("AWS_CONTAINER_CREDENTIALS_FULL_URI")
@@ -216,8 +218,10 @@ found credential_chain::from_container() {
 // Version 2 of the metadata service.
 found credential_chain::from_instance() {
     const std::string none =
-        "no credentials were found; set s3.access_key and s3.secret_key, AWS_ACCESS_KEY_ID and "
-        "AWS_SECRET_ACCESS_KEY, or s3.profile";
+        options_.only_source == "instance"
+            ? "the instance has no role, or AWS_EC2_METADATA_DISABLED is true"
+            : "no credentials were found; set s3.access_key and s3.secret_key, AWS_ACCESS_KEY_ID "
+              "and AWS_SECRET_ACCESS_KEY, or s3.profile";
     if (base::lower(environment("AWS_EC2_METADATA_DISABLED")) == "true")
         return std::unexpected(none);
     const auto endpoint = environment("AWS_EC2_METADATA_SERVICE_ENDPOINT");
@@ -275,7 +279,8 @@ found credential_chain::ask_sts(std::string form, const role_request& role,
                          .body = std::make_shared<const std::string>(std::move(form))};
     if (login != nullptr) sign(request, *login, {options_.region, "sts", base::wall_ms()});
     const auto got = sts_.send(std::move(request));
-    const auto source = "the role " + role.arn;
+    const auto source =
+        "the role " + role.arn + " with " + (login != nullptr ? login->source : "web identity");
     if (got.status != 200)
         return std::unexpected("cannot assume " + source + ": " + error_text(got));
     const auto text = [&](const char* name) { return xml_text(got.body, name); };
