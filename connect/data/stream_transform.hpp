@@ -87,8 +87,8 @@ struct stream_route {
     bool is_log = false;  // the SQL reads the changes of `from` as a stream
     // Pairs of an input column and an output that shows its value under another name.
     std::vector<std::pair<std::string, std::string>> aliases = {};
-    // The outputs of stateless SQL that are not simply the input's column of that name; "*": any.
-    std::vector<std::string> computed = {};
+    // The columns that stateless SQL certainly returns as they are; "*" stands for all.
+    std::vector<std::string> passed = {};
 };
 
 class stateful_transform;

@@ -119,26 +119,26 @@ rule_names names_in(std::string rule) {
 }
 
 // With `counts_patterns`, a rule that does not spell out the column counts too.
+bool rule_may_match(const component& source, const input_field& field, const std::string& text,
+                    bool counts_patterns) {
+    const auto rule = names_in(text);
+    const bool names_table = !has_wildcard(field.topic) && keeps_tables_apart(source) &&
+                             std::ranges::none_of(source.smt, is_router);
+    if (names_table && !base::lower(field.topic).contains(rule.table)) return false;
+    return rule.column.empty() ? counts_patterns : base::lower(field.name) == rule.column;
+}
+
 bool rule_excludes(const component& source, const std::string& topic, const name_set& names,
                    bool counts_patterns) {
-    const auto names_column = [&](const rule_names& rule) {
-        return std::ranges::any_of(names,
-                                   [&](auto& each) { return base::lower(each) == rule.column; });
-    };
-    const bool names_table = !has_wildcard(topic) && keeps_tables_apart(source) &&
-                             std::ranges::none_of(source.smt, is_router);
-    const auto may_be_of_table = [&](const rule_names& rule) {
-        return !names_table || base::lower(topic).contains(rule.table);
+    const auto names_any = [&](const std::string& text, bool by_pattern) {
+        return std::ranges::any_of(names, [&](const std::string& name) {
+            return rule_may_match(source, {topic, name}, text, by_pattern);
+        });
     };
     const auto may_match = [&](const std::string& text) {
-        const auto rule = names_in(text);
-        return may_be_of_table(rule) &&
-               (rule.column.empty() ? counts_patterns : names_column(rule));
+        return names_any(text, counts_patterns);
     };
-    const auto matches = [&](const std::string& text) {
-        const auto rule = names_in(text);
-        return may_be_of_table(rule) && names_column(rule);
-    };
+    const auto matches = [&](const std::string& text) { return names_any(text, false); };
     const auto leaves_out = [&](std::span<const std::string> included) {
         return counts_patterns && !included.empty() && std::ranges::none_of(included, matches);
     };
@@ -185,55 +185,61 @@ struct exclusion_search {
     }
 };
 
-// Whether the text has the name as a whole word, in any case.
-bool mentions(std::string_view written, std::string_view field) {
-    const auto text = base::lower(written);
-    const auto name = base::lower(field);
-    const auto is_in_word = [&](std::size_t at) {
-        return at < text.size() && (base::is_alphanumeric(text[at]) || text[at] == '_');
+bool rule_changes(const component& source, const input_field& field) {
+    const auto may_match = [&](std::string_view rule) {
+        return rule_may_match(source, field, std::string(base::trim(rule)), true);
     };
-    for (auto at = text.find(name); at != text.npos; at = text.find(name, at + 1)) {
-        if (!is_in_word(at - 1) && !is_in_word(at + name.size())) return true;
+    const auto column_rules = list_of(source, "column");
+    for (std::size_t index = 1; index < column_rules.size(); index += 2) {
+        if (std::ranges::any_of(base::split(column_rules[index], ','), may_match)) return true;
     }
-    return false;
+    return rule_excludes(source, field.topic, {field.name}, true) ||
+           std::ranges::any_of(std::array{"columns.mask", "columns.hash", "columns.truncate"},
+                               [&](const char* option) {
+                                   return std::ranges::any_of(list_of(source, option), may_match);
+                               });
 }
 
-bool changes_field(const component& of, const input_field& field) {
-    const auto names_it = [&](const std::string& text) { return mentions(text, field.name); };
-    for (const auto* rules : {"columns.mask", "columns.hash", "columns.truncate", "column"}) {
-        if (std::ranges::any_of(list_of(of, rules), names_it)) return true;
-    }
-    const auto option_names_it = [&](const auto& each) {
-        return each.first != "include" && each.first != "whitelist" && names_it(each.second);
+bool step_changes(const component& of, const std::string& name) {
+    const auto renames_it = [&](const auto& each) {
+        return each.first == name || each.second == name;
     };
+    // Others, such as Cast, count if they have the name in an option.
     const auto changes_it = [&](const data::transform_step& step) {
-        return changes_values(step) && !step.type.ends_with("$Key") &&
-               std::ranges::any_of(step.options, option_names_it);
+        if (step.type.ends_with("$Key") || hides_values(step)) return false;
+        if (step.type.contains("InsertField")) return inserts(step, {name});
+        return changes_values(step) && std::ranges::any_of(step.options, [&](const auto& each) {
+                   return std::ranges::any_of(base::split(each.second, ','), [&](auto item) {
+                       return base::trim(item.substr(0, item.find(':'))) == name;
+                   });
+               });
     };
-    return std::ranges::any_of(of.smt, changes_it) ||
-           hiding_by_steps(of, "", {field.name}) != WEIR_FIELD_CLEAR;
+    return hiding_by_steps(of, "", {name}) != WEIR_FIELD_CLEAR ||
+           std::ranges::any_of(renamed_fields(of), renames_it) ||
+           std::ranges::any_of(of.smt, changes_it);
 }
 
 bool is_changed_upstream(const component_list& all, const input_field& field,
-                         std::set<const component*>& seen) {
-    return std::ranges::any_of(all, [&](const component* writer) {
-        if (!may_write(*writer, field.topic) || !seen.insert(writer).second) return false;
+                         std::set<const data::stream_route*>& seen) {
+    const auto changes_it = [&](const data::stream_route& route) {
+        if (!route.to.empty() && !patterns_meet(route.to, field.topic)) return false;
+        const auto is_it = [&](const auto& each) { return each == field.name || each == "*"; };
+        return seen.insert(&route).second &&
+               (std::ranges::none_of(route.passed, is_it) ||
+                is_changed_upstream(all, {route.from, field.name}, seen));
+    };
+    return std::ranges::any_of(writers_of(all, field.topic), [&](const component* writer) {
         // A view makes its keys from its results.
-        const auto changes_it = [&](const data::stream_route& route) {
-            const auto is_it = [&](const auto& each) { return each == field.name || each == "*"; };
-            return !writer->is_stateful &&
-                   (std::ranges::any_of(route.computed, is_it) ||
-                    is_changed_upstream(all, {route.from, field.name}, seen));
-        };
-        return changes_field(*writer, field) || std::ranges::any_of(writer->routes, changes_it);
+        return rule_changes(*writer, field) || step_changes(*writer, field.name) ||
+               (!writer->is_stateful && std::ranges::any_of(writer->routes, changes_it));
     });
 }
 
 }  // namespace
 
 bool may_change(const component_list& all, const component& sink, const input_field& field) {
-    std::set<const component*> seen;
-    return changes_field(sink, field) || is_changed_upstream(all, field, seen);
+    std::set<const data::stream_route*> seen;
+    return step_changes(sink, field.name) || is_changed_upstream(all, field, seen);
 }
 
 weir_field_hiding hiding_of(const component& sink, const input_field& field) {

@@ -13,8 +13,8 @@ weir_field_hiding hiding_of(const component& sink, const input_field& field);
 // Whether the sink's records may lack it because an earlier component leaves it out. A pattern in a
 // column rule does not count if the header data::excluded_header reaches the sink unchanged.
 bool may_exclude(const component_list& all, const component& sink, const input_field& field);
-// Whether a column rule, a step or stateless SQL on the way to the sink's files or tables names the
-// field, so that rows may have other values in it than their keys.
+// Whether rows may have other values in the field than their keys, because of a column rule, a step
+// or stateless SQL on their way through the sink. True in case of doubt.
 bool may_change(const component_list& all, const component& sink, const input_field& field);
 
 // The columns of a source's tables that this step of its `smt` may mask or exclude.

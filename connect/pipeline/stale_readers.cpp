@@ -195,20 +195,6 @@ bool selects_value(const std::string& sql) {
     return alias->matches_whole(sql);
 }
 
-// A component that may write any topic counts only if none names this one.
-component_list writers_of(const component_list& all, const std::string& topic) {
-    component_list out;
-    std::ranges::copy_if(all, std::back_inserter(out),
-                         [&](const component* each) { return may_write(*each, topic, true); });
-    const auto names_it = [&](const component* each) {
-        const auto is_named = [&](const auto& route) { return patterns_meet(route.to, topic); };
-        if (each->routes.empty()) return may_write(*each, topic, false);
-        return each->late_topic == topic || std::ranges::any_of(each->routes, is_named);
-    };
-    if (std::ranges::any_of(out, names_it)) std::erase_if(out, std::not_fn(names_it));
-    return out;
-}
-
 // Null if none or several may write the topic. Captures of unwrapped rows count as one if they name
 // their topics after the tables, because such rows do not show their origin.
 const component* only_writer(const component_list& all, const std::string& topic) {
@@ -287,6 +273,19 @@ std::vector<std::string> output_patterns(const component& writer) {
 
 bool may_write(const component& writer, const std::string& topic) {
     return may_write(writer, topic, true);
+}
+
+component_list writers_of(const component_list& all, const std::string& topic) {
+    component_list out;
+    std::ranges::copy_if(all, std::back_inserter(out),
+                         [&](const component* each) { return may_write(*each, topic, true); });
+    const auto names_it = [&](const component* each) {
+        const auto is_named = [&](const auto& route) { return patterns_meet(route.to, topic); };
+        if (each->routes.empty()) return may_write(*each, topic, false);
+        return each->late_topic == topic || std::ranges::any_of(each->routes, is_named);
+    };
+    if (std::ranges::any_of(out, names_it)) std::erase_if(out, std::not_fn(names_it));
+    return out;
 }
 
 topic_users users_of(const component_list& all, const component& source, const std::string& topic) {

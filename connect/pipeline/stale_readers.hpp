@@ -14,6 +14,8 @@ using component_list = std::vector<const component*>;
 std::vector<std::string> output_patterns(const component& writer);
 // `topic` may be a pattern. The lists of tables of a Postgres source count.
 bool may_write(const component& writer, const std::string& topic);
+// A component that may write any topic counts only if none names this one.
+component_list writers_of(const component_list& all, const std::string& topic);
 
 // Whether this item of its `from` gives it the topic, which may be a pattern.
 bool reads(const component& reader, const std::string& input, const std::string& topic);

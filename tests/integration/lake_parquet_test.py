@@ -239,7 +239,7 @@ def masked_key_column_stays_out_of_deletes(files):
     files.source("delete from u; insert into u values ('c@x', 2)")
     assert [each["email"] for each in files.rows("shop.public.u", 3)] == ["***", None, "***"]
     assert [each["email"] for each in files.rows("keyless", 2)] == ["***", "***"]
-    assert 'column "email" has other values' in files.weir.log()
+    assert 'column "email" may have other values' in files.weir.log()
     files.weir.stop()
     files.source("delete from u; insert into u values ('d@x', 3)")
     files.weir.start()

@@ -96,7 +96,7 @@ class sql_transform final : public data::stream_transform, public data::row_retr
                                  .to = is_routed ? "" : syntax.into,
                                  .at = sql::topic_of(syntax)->at,
                                  .aliases = sql::aliases_of(syntax),
-                                 .computed = sql::computed_outputs(syntax)};
+                                 .passed = sql::passed_columns(syntax)};
         if (const auto misfit = plan ? (*plan)->avro_misfit() : plan.error())
             route.needs_types = {misfit->at, misfit->text};
         statements_.push_back({std::move(syntax), std::move(route), std::move(plan)});

@@ -390,8 +390,8 @@ void record_table::warn_of_hidden_key(const std::string& name) {
     if (warned_.contains("hidden key " + name)) return;
     warn("hidden key " + name,
          "column " + base::json::quoted(name) +
-             " has other values or another encoding than the record's key, so it is null for a "
-             "tombstone; match deletes by _key, which a mask of the value leaves clear");
+             " may have other values or another encoding than the record's key, so it is null for "
+             "a tombstone; match deletes by _key, which a mask of the value leaves clear");
 }
 
 void record_table::plan_columns(const record_shape& shape, const file_columns& columns,

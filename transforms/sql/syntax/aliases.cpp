@@ -239,16 +239,18 @@ std::vector<std::pair<std::string, std::string>> aliases_of(const select_stateme
     return {out.begin(), out.end()};
 }
 
-std::vector<std::string> computed_outputs(const select_statement& statement) {
+std::vector<std::string> passed_columns(const select_statement& statement) {
     const auto& from = statement.from;
-    if (from.empty() || from.front().select || !from.front().columns.empty()) return {"*"};
+    if (from.empty() || from.front().select || !from.front().columns.empty()) return {};
+    const auto& table = from.front().alias.empty() ? from.front().name : from.front().alias;
     std::vector<std::string> out;
     for (const auto& each : statement.outputs) {
-        const auto& value = each.value;
-        if (value.kind == node_kind::column &&
-            (each.name.empty() || each.name == value.names.back()))
-            continue;
-        out.push_back(each.name == "_value" ? "*" : output_name(each));
+        if (each.name == "_value") return {};
+        const auto& names = each.value.names;
+        if (each.value.kind != node_kind::column) continue;
+        // Another item of FROM may have a column of that name.
+        const bool is_own = from.size() == 1 || (names.size() == 2 && names.front() == table);
+        if (is_own && (each.name.empty() || each.name == names.back())) out.push_back(names.back());
     }
     return out;
 }

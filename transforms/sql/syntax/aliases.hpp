@@ -13,7 +13,7 @@ namespace weir::transforms::sql {
 // itself is a field of that name, which holds the whole record.
 std::vector<std::pair<std::string, std::string>> aliases_of(const select_statement& statement);
 
-// The outputs that are not simply the topic's column of that name. "*" stands for any.
-std::vector<std::string> computed_outputs(const select_statement& statement);
+// The columns of its topic that the statement certainly returns as they are. "*" stands for all.
+std::vector<std::string> passed_columns(const select_statement& statement);
 
 }  // namespace weir::transforms::sql

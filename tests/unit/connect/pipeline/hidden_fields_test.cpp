@@ -36,10 +36,14 @@ TEST(may_change, finds_rules_steps_and_sql_that_name_the_field) {
     EXPECT_FALSE(may_change({&clear, &sink}, sink, field("id")));
     EXPECT_TRUE(may_change({&masking, &sink}, sink, field("id")));
     EXPECT_TRUE(may_change({&clear, &sink}, sink, field("other")));
+    EXPECT_FALSE(may_change({&masking, &sink}, sink, {"db.public.users", "id"}));
+    for (const auto& source : {capture("columns.mask", "public.items.i*"),
+                               capture("column.exclude.list", "public.items.id")})
+        EXPECT_TRUE(may_change({&source, &sink}, sink, field("id")));
     EXPECT_TRUE(may_change({&clear}, copy({replace("renames", "note:id")}), field("id")));
 
     component sql = {.kind = component_kind::transform, .name = "sql", .from = {"db.public.items"}};
-    sql.routes = {{.from = "db.public.items", .to = "out", .computed = {"note"}}};
+    sql.routes = {{.from = "db.public.items", .to = "out", .passed = {"id"}}};
     EXPECT_TRUE(may_change({&clear, &sql}, sink, {"out", "note"}));
     EXPECT_FALSE(may_change({&clear, &sql}, sink, {"out", "id"}));
     EXPECT_TRUE(may_change({&masking, &sql}, sink, {"out", "id"}));
