@@ -9,8 +9,9 @@ namespace weir::connect::data {
 class row_retractor {
   public:
     virtual ~row_retractor() = default;
-    // Whether apply() has dropped a truncate that begins a new snapshot, since the last call.
-    virtual bool take_snapshot_truncate() = 0;
+    enum class truncate_kind : std::uint8_t { none, plain, begins_snapshot };
+    // The truncate that apply() has dropped since the last call.
+    virtual truncate_kind take_truncate() = 0;
     struct lost_column {
         std::string topic;
         std::string reason;

@@ -1,5 +1,6 @@
 """Goal: errors of rows, edited SQL, altered tables, lost input and state_max give no wrong row.
 Method: cause each in a running pipeline, and compare the view with Postgres after the remedy."""
+from postgres_capture import component
 from sync_pair import LARGE, full_scenario, scenario
 from views_pipeline import main
 from views_shop import ITEMS, QUERIES, SUMS, Shop
@@ -259,6 +260,20 @@ def renamed_large_column(views):
     views.source("alter table items rename body to old; alter table items add body text;"
                  "update items set n = n + 1")
     views.agree()
+
+
+@scenario
+def truncate_behind_stateless_sql(views):
+    views.source(ITEMS)
+    views.capture = {"format": "exact"}
+    views.more = component("transform", "large", {
+        "sql": "select id, n from items where n > 1", "to": "large"}, None)
+    counted = views.add("counted", "", "select count(*) as n from large",
+                        "select count(*) as n from items where n > 1")
+    views.run()
+    views.agree()
+    views.commit("truncate items; insert into items values (2, 'a', 5)", "truncate items")
+    assert counted.values() == [{"n": 2}, {"n": 1}, {"n": 0}]
 
 
 @full_scenario

@@ -145,7 +145,7 @@ class sql_transform final : public data::stream_transform, public data::row_retr
         return {};
     }
 
-    bool take_snapshot_truncate() override { return std::exchange(has_truncate_, false); }
+    truncate_kind take_truncate() override { return std::exchange(truncate_, {}); }
 
     std::optional<std::vector<lost_column>> lost_columns() const override {
         std::optional<std::vector<lost_column>> out;
@@ -294,8 +294,11 @@ class sql_transform final : public data::stream_transform, public data::row_retr
     void note_truncate(const sql::decoded_record& truncate) {
         if (is_retracting_ || definition_.format != data::stream_format::rows) return;
         const auto is_view = [](const statement* each) { return !is_log(*each); };
-        has_truncate_ = truncate.event != nullptr && data::begins_snapshot(*truncate.event) &&
-                        std::ranges::any_of(readers_of(truncate.record->topic), is_view);
+        if (truncate.event == nullptr ||
+            std::ranges::none_of(readers_of(truncate.record->topic), is_view))
+            return;
+        truncate_ = data::begins_snapshot(*truncate.event) ? truncate_kind::begins_snapshot
+                                                           : truncate_kind::plain;
     }
 
     void turn_into_tombstones(statement& of, const plan_input& input, std::size_t first) const {
@@ -357,7 +360,7 @@ class sql_transform final : public data::stream_transform, public data::row_retr
     sql::value_decoder decoder_;
     std::unique_ptr<avro_output> avro_;
     std::set<std::string> warned_;
-    bool has_truncate_ = false;
+    truncate_kind truncate_ = truncate_kind::none;
     bool is_retracting_ = false;
     std::string topic_;  // of the last record
     std::vector<statement*> readers_;

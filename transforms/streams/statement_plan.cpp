@@ -189,8 +189,8 @@ result<void> statement_plan::apply(const plan_input& input, key_headers& keys) {
         if (record.change == "t")
             row().warn(-1,
                        "the table was truncated, but its rows stay in the output, unless a new "
-                       "snapshot follows; format = \"debezium\" passes a "
-                       "truncate on");
+                       "snapshot follows or a view or copy of the pipeline reads them; "
+                       "format = \"debezium\" passes a truncate on");
         return {};
     }
     if (!is_log_ && !copies_value_ && projection_.key_part() == nullptr)

@@ -80,6 +80,13 @@ bool shares_output(const task_setup& setup, const std::string& input,
 
 }  // namespace
 
+// Other readers of the output get no tombstones for a TRUNCATE, as in earlier releases.
+bool takes_rows_back(const task_setup& setup, data::row_retractor& transform) {
+    using enum data::row_retractor::truncate_kind;
+    const auto kind = transform.take_truncate();
+    return kind == begins_snapshot || (kind == plain && feeds_a_table(setup));
+}
+
 replaced_rows::replaced_rows(const task_setup& setup, data::stream_transform& transform,
                              transform_output& output, topic_writer& writer, cut_gate& gate,
                              former_rows& former)
@@ -233,8 +240,9 @@ void replaced_rows::report() const {
     if (found == notes_.end() || (!setup_.component->compact && !feeds_a_table(setup_)))
         return setup_.control->set_partial_trouble(former_.problem());
     setup_.control->set_partial_trouble(fmt::format(
-        "a new snapshot has replaced the rows of \"{}\", but the topic has several partitions or "
-        "expired records, or the output also has other rows, so deleted rows may stay in the "
+        "a truncate or a new snapshot has replaced the rows of \"{}\", but the topic has several "
+        "partitions or expired records, or the output also has other rows, so deleted rows may "
+        "stay in the "
         "output; stop the source, delete that topic and the output, run {}, reset any other "
         "writer of the output, and then reset the source",
         found->first.first, reset_command(setup_)));

@@ -14,6 +14,9 @@ namespace weir::connect::worker {
 
 class cut_input;
 
+// Whether the transform has just dropped a truncate whose rows must get tombstones.
+bool takes_rows_back(const task_setup& setup, data::row_retractor& transform);
+
 class replaced_rows {
   public:
     // All arguments outlive it.
@@ -25,7 +28,7 @@ class replaced_rows {
     // Before the records of a partition are taken.
     void note_read(const core::partition_name& from, std::int64_t offset);
     // Whether the last record that was taken is such a truncate.
-    bool take_truncate() { return transform_ != nullptr && transform_->take_snapshot_truncate(); }
+    bool take_truncate() { return transform_ != nullptr && takes_rows_back(setup_, *transform_); }
     // Commits several times, at the offset of the truncate. All earlier offsets must be committed.
     write_result remove(const kafka::message& truncate, const kafka::membership& member);
     // After a batch: reports a column that the SQL reads and its input has lost.

@@ -12,6 +12,7 @@
 #include "connect/worker/topics/table_records.hpp"
 #include "connect/worker/topics/topic_patterns.hpp"
 #include "connect/worker/transform/partition_growth.hpp"
+#include "connect/worker/transform/replaced_rows.hpp"
 #include "connect/worker/transform/unwrapped_remains.hpp"
 #include "connect/worker/transform/view_state.hpp"
 
@@ -213,7 +214,7 @@ read_result row_replay::compute(const record_range& range, std::optional<std::ui
             misfit_ = applied.error().problem.reason;
         if (record.key) rows_.add_input(*record.key, record.value.has_value());
         take_results(origin);
-        const bool truncates = retractor != nullptr && retractor->take_snapshot_truncate();
+        const bool truncates = retractor != nullptr && takes_rows_back(setup_, *retractor);
         if (truncates && follows_truncates && origin) rows_.remove_computed(*origin);
         return true;
     };
