@@ -389,9 +389,10 @@ result<> file_sink::begin(slot& of, const weir_record& first) {
     }
     of.range = {first.offset, first.offset, time_of(first), of.name};
     of.begun_ms = now_ms_;
-    of.touched_ms = now_ms_;
+    of.touched_ms = idle_clock_ms();
     of.due = false;
     open_.push_back(&of);
+    ++begun_count_;
     return {};
 }
 
@@ -430,7 +431,7 @@ result<> file_sink::finish_due(bool all) {
     for (std::size_t index = open_.size(); index-- > 0;) {
         auto& each = *open_[index];
         const bool old = each.owner != nullptr && now_ms_ - each.begun_ms >= options_.roll_every_ms;
-        const bool idle = now_ms_ - each.touched_ms >= options_.roll_idle_ms;
+        const bool idle = idle_clock_ms() - each.touched_ms >= options_.roll_idle_ms;
         if (!(all || each.due || old || idle)) continue;
         if (const auto done = finish(each); !done) return done;
     }
@@ -540,7 +541,7 @@ result<> file_sink::append(const weir_record& record, weir_result& answer) {
     }
     if (verdict != sink_file::verdict::added) return {};
     into.range.last = record.offset;
-    into.touched_ms = now_ms_;
+    into.touched_ms = idle_clock_ms();
     count_memory(into);
     const bool is_complete = into.file->size_bytes() >= options_.roll_size_bytes ||
                              into.file->row_count() >= options_.roll_records;
@@ -558,8 +559,21 @@ void file_sink::report_left_out(slot& of) {
     }
 }
 
+// Records wait while files are opened and finished. If that counted as idle time, a backlog would
+// finish ever more files.
 sdk::outcome file_sink::put(std::span<const weir_record> records, std::span<weir_result> results) {
     now_ms_ = clock_();
+    const auto before = std::pair(open_.size(), begun_count_);
+    auto done = take_all(records, results);
+    if (before != std::pair(open_.size(), begun_count_)) {
+        const auto began_ms = std::exchange(now_ms_, clock_());
+        file_work_ms_ += now_ms_ - began_ms;
+    }
+    return done;
+}
+
+sdk::outcome file_sink::take_all(std::span<const weir_record> records,
+                                 std::span<weir_result> results) {
     renew_locks();
     if (parquet_) parquet_->table.start_batch();
     is_again_ = again_;

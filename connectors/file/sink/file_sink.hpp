@@ -105,6 +105,9 @@ class file_sink final : public sdk::sink {
     void report();
     void renew_locks();
 
+    sdk::outcome take_all(std::span<const weir_record> records, std::span<weir_result> results);
+    std::int64_t idle_clock_ms() const { return now_ms_ - file_work_ms_; }
+
     sdk::host host_;
     bool has_warned_of_descriptors_ = false;
     sink_options options_;
@@ -130,6 +133,8 @@ class file_sink final : public sdk::sink {
     bool again_ = false;                    // the call before ended early
     bool is_again_ = false;                 // this call is the same one
     std::int64_t now_ms_ = 0;
+    std::int64_t file_work_ms_ = 0;  // in calls of put() that have begun or finished a file
+    std::uint64_t begun_count_ = 0;
     std::uint64_t uses_ = 0;
     sink_figures figures_;
     std::int64_t reported_ms_ = INT64_MIN;

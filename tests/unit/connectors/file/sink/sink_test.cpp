@@ -13,8 +13,9 @@ class file_sink_task : public testing::Test {
   protected:
     void start(sink_options options, std::int64_t from = 0, std::uint32_t topic_id = 0) {
         task_.reset();
-        task_ = std::make_unique<file_sink>(sdk::host(), std::move(options),
-                                            make_crash_disk(medium_), [this] { return now_ms_; });
+        task_ =
+            std::make_unique<file_sink>(sdk::host(), std::move(options), make_crash_disk(medium_),
+                                        [this] { return now_ms_ += tick_ms_; });
         ASSERT_TRUE(open(*task_, "t", 0, from, topic_id).is_ok());
     }
     sample at(std::int64_t offset, std::string key = "k") const {
@@ -42,6 +43,7 @@ class file_sink_task : public testing::Test {
 
     crash_medium medium_{1};
     std::int64_t now_ms_ = 0;
+    std::int64_t tick_ms_ = 0;  // passes whenever the sink reads the clock
     std::unique_ptr<file_sink> task_;
 };
 
@@ -99,6 +101,17 @@ TEST_F(file_sink_task, a_file_is_finished_by_size_age_and_idleness) {
         now_ms_ += 250;
     }
     EXPECT_EQ(content("out/0-5.jsonl").size(), 32U) << "the fifth came when it was too old";
+}
+
+TEST_F(file_sink_task, the_time_for_opening_a_file_is_not_idleness) {
+    auto options = options_for(exact);
+    options.roll_idle_ms = 300;
+    start(options);
+    tick_ms_ = 400;
+    EXPECT_TRUE(take(0, 1).outcome.is_ok());
+    tick_ms_ = 0;
+    EXPECT_TRUE(take(1, 2).outcome.is_ok());
+    EXPECT_EQ(names(), names_list{});
 }
 
 TEST_F(file_sink_task, borders_of_record_time_are_borders_of_files) {
