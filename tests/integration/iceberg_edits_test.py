@@ -196,6 +196,20 @@ def dropped_column_that_the_source_renames(lake):
 
 
 @scenario
+def key_column_that_another_engine_renames(lake):
+    tables = lake.use_catalog().client()
+    lake.source(PEOPLE + ", (2, 'other')")
+    lake.capture()
+    lake.agree("t")
+    tables.load_table("public.t").update_schema().rename_column("id", "number").commit()
+    lake.source("delete from t where id = 1")
+    assert 'renamed its key column "id"' in lake.failure()
+    tables.load_table("public.t").update_schema().rename_column("number", "id").commit()
+    lake.weir.ask("POST", "/connectors/lake/restart?includeTasks=true")
+    lake.agree("t")
+
+
+@scenario
 def later_column_that_resembles_an_excluded_one(lake):
     lake.source(PEOPLE)
     lake.capture({"field.exclude.list": ["user_name"]})

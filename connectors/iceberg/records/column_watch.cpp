@@ -78,6 +78,7 @@ void watch_lost_columns(const run_context& context, table& target,
         });
     };
     std::string lost;
+    bool has_lost_key = false;  // then a snapshot would not replace the older rows
     for (const auto& [id, name] : std::exchange(ledger.written, now)) {
         const auto former = std::ranges::find(before, id, &column::id);
         const bool is_untouched = former != before.end() && former->name == name;
@@ -87,15 +88,30 @@ void watch_lost_columns(const run_context& context, table& target,
             if (!is_definition) ledger.written.try_emplace(id, name);
         } else if (!is_untouched && !is_kept) {
             lost = name;
+            has_lost_key |= ledger.key_sources.contains(name);
         }
     }
     if (lost.empty() || target.is_empty()) return;
-    const bool is_captured = data::row_form(record.value).is_event();
+    const bool snapshot_repairs = data::row_form(record.value).is_event() && !has_lost_key;
     target.note_problem(
         "another program has dropped or renamed its column " + base::json::quoted(lost) +
             ", so older rows lack those values; run " +
-            (is_captured ? "weir snapshot" : "`weir reset " + context.options.name + "`"),
-        is_captured ? record.timestamp_ms : 0);
+            (snapshot_repairs ? "weir snapshot" : "`weir reset " + context.options.name + "`"),
+        snapshot_repairs ? record.timestamp_ms : 0);
+}
+
+result<> check_key_columns(const run_context& context, const table& target,
+                           const std::vector<std::string>& key) {
+    for (const auto& [id, name] : target.ledger.written) {
+        const auto found = std::ranges::find(target.columns(), id, &column::id);
+        if (std::ranges::count(key, name) == 0 || target.is_empty() ||
+            (found != target.columns().end() && found->name == name))
+            continue;
+        return refuse("another program has dropped or renamed its key column " +
+                      base::json::quoted(name) + "; undo that, or run `weir reset " +
+                      context.options.name + "`");
+    }
+    return {};
 }
 
 result<> check_numeric(const run_context& context, table& target, const wanted_table& wanted) {

@@ -14,6 +14,10 @@ void watch_lost_columns(const run_context& context, table& target,
                         const std::vector<column>& before, const wanted_table& wanted,
                         const weir_record& record);
 
+// Fails if another engine has dropped or renamed one of these key columns of a copy.
+[[nodiscard]] result<> check_key_columns(const run_context& context, const table& target,
+                                         const std::vector<std::string>& key);
+
 // Reports a problem if the options now include a column that older rows lack. Fails if the source
 // has renamed an excluded column, because the sink would then write its values.
 [[nodiscard]] result<> watch_unwritten(const run_context& context, table& target,

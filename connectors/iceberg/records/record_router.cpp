@@ -246,6 +246,10 @@ routed<row_mapping*> record_router::mapping_for(const input& in) {
         return &*each;
     }
     auto shape = shape_of(in.record, options_);
+    if (to.target != nullptr) {
+        if (auto done = check_key_columns(context_, *to.target, shape.key); !done)
+            return std::unexpected(done.error());
+    }
     const bool is_change = traits.is_event || traits.is_of_view;
     if (traits.is_removal &&
         (is_change || !shape.key.empty() || row_form(in.record.value).is_absent())) {
