@@ -291,6 +291,16 @@ TEST(cut_reader, makes_a_step_when_only_the_unfinished_loads_change) {
     EXPECT_EQ(*reader.take_step().unfinished, topic_list{"b"});
 }
 
+TEST(cut_reader, counts_the_beginning_of_a_load_as_a_change) {
+    cut_reader reader;
+    reader.on_cut({.offset = 0, .writer = "shop", .content = cut{.n = 1}});
+    reader.on_cut({.offset = 2, .writer = "shop", .content = cut{.n = 2}, .loading = {"a"}});
+    reader.on_cut({.offset = 4, .writer = "shop", .content = cut{.n = 3}, .loading = {"a"}});
+    EXPECT_TRUE(reader.history().has_changed({"a"}, {1, 3}));
+    EXPECT_FALSE(reader.history().has_changed({"b"}, {1, 3}));
+    EXPECT_FALSE(reader.history().has_changed({"a"}, {3, 5}));
+}
+
 TEST(cut_reader, does_not_trust_the_marks_of_a_replaced_leader) {
     const partition_name first("orders", 0);
     const partition_name second("orders", 1);

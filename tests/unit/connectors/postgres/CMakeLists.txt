@@ -15,7 +15,7 @@ weir_test(postgres_pgoutput_test source/pgoutput/pgoutput_test.cpp LINK weir_con
 weir_test(postgres_assembler_test source/stream/assembler_test.cpp
   source/stream/transaction_log_test.cpp LINK weir_connector_postgres)
 weir_test(postgres_position_test source/slot/slot_test.cpp source/option_edits_test.cpp
-  LINK weir_connector_postgres)
+  source/partition_lists_test.cpp LINK weir_connector_postgres)
 weir_test(postgres_check_test source/check_test.cpp private_server.cpp LINK weir_connector_postgres)
 weir_test(postgres_metrics_test source/metrics_test.cpp private_server.cpp
   LINK weir_connector_postgres)
