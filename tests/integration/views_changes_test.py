@@ -1,5 +1,6 @@
 """Goal: errors of rows, edited SQL, altered tables, lost input and state_max give no wrong row.
 Method: cause each in a running pipeline, and compare the view with Postgres after the remedy."""
+from pipeline_process import weir
 from postgres_capture import component
 from sync_pair import LARGE, full_scenario, scenario
 from views_pipeline import main
@@ -274,6 +275,47 @@ def truncate_behind_stateless_sql(views):
     views.agree()
     views.commit("truncate items; insert into items values (2, 'a', 5)", "truncate items")
     assert counted.values() == [{"n": 2}, {"n": 1}, {"n": 0}]
+
+
+@full_scenario
+def reader_that_is_added_after_a_truncate(views):
+    views.source(ITEMS)
+    views.capture = {"format": "exact"}
+    copied = views.add("copied", "_key", "select id, n from items")
+    views.run()
+    views.agree()
+    views.source("truncate items; insert into items values (5, 'a', 5)")
+    views.until(lambda: {"id": 5, "n": 5} in copied.values(), "the row after the truncate")
+    counted = views.add("counted", "", "select count(*) as n from copied",
+                        "select count(*) as n from items")
+    views.run()
+    views.blocked(copied, "had before a truncate")
+    views.crash_weir()
+    views.blocked(copied, "had before a truncate")
+    done = weir("reset", "copied", "--yes", "--file", views.weir.file)
+    assert done.returncode == 0, done
+    del views.views["copied"]
+    views.agree(counted)
+    views.until(lambda: not views.problems(copied), "the problem ends")
+
+
+@full_scenario
+def rows_that_have_left_the_range_of_the_clock(views):
+    views.source("""create table t(id int primary key, due timestamptz);
+        alter table t replica identity full""")
+    views.capture = {"format": "exact"}
+    views.more = component("transform", "due", {
+        "sql": "select id from t where due > now()", "to": "due"}, None)
+    counted = views.add("counted", "", "select count(*) as n from due")
+    views.run()
+    views.until(lambda: "streaming from" in views.weir.log(), "the stream")
+    views.source("insert into t select g, now() + interval '3 s' from generate_series(1, 3) g")
+    views.shows(counted, [{"n": 3}])
+    views.until(lambda: not views.source("select 1 from t where due > now()"), "they are due")
+    views.source("delete from t where id = 1")
+    views.shows(counted, [{"n": 2}])
+    views.source("truncate t")
+    views.shows(counted, [{"n": 0}])
 
 
 @full_scenario

@@ -302,9 +302,11 @@ class sql_transform final : public data::stream_transform, public data::row_retr
     }
 
     void turn_into_tombstones(statement& of, const plan_input& input, std::size_t first) const {
-        if (const auto& plan = plan_for(of, input.record))
-            return (*plan)->turn_into_tombstones(input, first);
-        input.out.resize(first);
+        const auto& plan = plan_for(of, input.record);
+        if (!plan || !(*plan)->turn_into_tombstones(input, first)) input.out.resize(first);
+        for (auto& each : std::span(input.out).subspan(first)) {
+            if (each.topic.empty()) each.topic = of.syntax.into;
+        }
     }
 
     applied write_avro(statement& of, const plan_input& input, std::size_t first) {

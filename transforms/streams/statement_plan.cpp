@@ -70,6 +70,7 @@ std::optional<int> find_clock(const sql::syntax_node& of) {
     std::unique_ptr<statement_plan> out(
         new statement_plan(std::move(*source), std::move(*columns)));
     out->clock_at_ = clock_at;
+    out->reads_clock_ = clock_at.has_value();
     out->is_log_ = out->source_->row().uses("_op") || out->row().reads_old_row();
     const auto avro_types = options.writes_avro_values ? out->bind_avro() : data::typed_columns();
     if (!avro_types) return std::unexpected(avro_types.error());
@@ -214,7 +215,7 @@ result<void> statement_plan::write_change(const plan_input& input) {
     // A view keeps the key of its input, which may encode the columns differently than its rows.
     const bool reads_key = !record.is_of_view || (removes && targets_check_.reads_members());
     key_row_ = reads_key ? input.decoder.key_columns(*record.record, input.in.memory) : nullptr;
-    const bool is_trusted = !record.is_of_view && !may_hold_defaults(record);
+    const bool is_trusted = !record.is_of_view && !reads_clock_ && !may_hold_defaults(record);
     const auto first = input.out.size();
     auto done = find_former_rows(input, record.before != nullptr ? record.before : key_row_,
                                  is_trusted ? row_trust::nulls_unknown : row_trust::none);
@@ -343,8 +344,17 @@ void statement_plan::retract(const plan_input& input, std::size_t first) {
     std::rotate(out.data() + first, out.data() + written, out.data() + out.size());
 }
 
-[[gnu::cold]] void statement_plan::turn_into_tombstones(const plan_input& input,
-                                                        std::size_t first) const {
+[[gnu::cold]] result<void> statement_plan::turn_into_tombstones(const plan_input& input,
+                                                                std::size_t first) {
+    const auto& record = input.record;
+    if (reads_clock_ && !is_log_ && record.row != nullptr && !record.change.empty()) {
+        input.out.resize(first);
+        former_.clear();
+        key_row_ = nullptr;
+        auto done = find_former_rows(input, record.row, row_trust::none);
+        if (done) retract(input, first);
+        return done;
+    }
     auto kept = first;
     for (auto each : std::span(input.out).subspan(first)) {
         if (is_log_ || !each.key || !each.value) continue;
@@ -353,6 +363,7 @@ void statement_plan::retract(const plan_input& input, std::size_t first) {
         input.out[kept++] = each;
     }
     input.out.resize(kept);
+    return {};
 }
 
 }  // namespace weir::transforms::streams

@@ -29,7 +29,7 @@ class statement_plan {
     sql::record_row& row() const { return source_->row(); }
     bool is_log() const { return is_log_; }
     // Replaces the results from `first` on by tombstones of their rows.
-    void turn_into_tombstones(const plan_input& input, std::size_t first) const;
+    result<void> turn_into_tombstones(const plan_input& input, std::size_t first);
     // Why its rows cannot be written as Avro. Tombstones and truncates still can.
     const std::optional<sql::problem>& avro_misfit() const { return avro_misfit_; }
     // See marked_key.hpp.
@@ -68,6 +68,7 @@ class statement_plan {
     std::optional<sql::problem> avro_misfit_;
     bool is_log_ = false;          // it reads _op or _before: each change is a row
     std::optional<int> clock_at_;  // of now() in WHERE, until the warning about it
+    bool reads_clock_ = false;     // so an old row may have passed WHERE, although it fails now
     bool copies_value_ = false;
     // The types header of a row, by its role; empty: none.
     std::string result_types_;

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
 #include <set>
 
 #include "base/crc32c.hpp"
@@ -21,6 +22,8 @@ namespace {
 constexpr std::string_view cleared_prefix = "cleared ";
 constexpr std::string_view remains_prefix = "remains ";
 constexpr std::string_view lacks_word = " lacks";
+constexpr std::string_view truncated_word = " truncated";
+constexpr std::int64_t readers_interval_ms = 1000;
 // Well below the timeouts of a transaction and of the group's session.
 constexpr std::int64_t commit_interval_ms = 1000;
 
@@ -81,9 +84,8 @@ bool shares_output(const task_setup& setup, const std::string& input,
 }  // namespace
 
 // Other readers of the output get no tombstones for a TRUNCATE, as in earlier releases.
-bool takes_rows_back(const task_setup& setup, data::row_retractor& transform) {
+bool takes_rows_back(const task_setup& setup, data::row_retractor::truncate_kind kind) {
     using enum data::row_retractor::truncate_kind;
-    const auto kind = transform.take_truncate();
     return kind == begins_snapshot || (kind == plain && feeds_a_table(setup));
 }
 
@@ -116,6 +118,7 @@ read_result replaced_rows::load(const group_reader::partitions& assigned) {
         if (still_lacks && !transform_->lost_columns())
             lost_column_ = "it is named when the next row arrives";
         into.has_remains = text.starts_with(remains_prefix);
+        into.has_truncated_rows = text.contains(truncated_word);
         if (each.offset < 0) into.cleared_offset = -1;
         if (!into.has_remains && !text.starts_with(cleared_prefix)) continue;
         const auto rest = text.substr(text.find(' ') + 1);
@@ -133,6 +136,22 @@ void replaced_rows::note_read(const core::partition_name& from, std::int64_t off
     auto& cleared = notes_[from].cleared_offset;
     // The offset is lower if the topic was created again.
     if (cleared < 0 || offset < cleared) cleared = offset;
+}
+
+bool replaced_rows::take_truncate(const core::partition_name& from) {
+    using enum data::row_retractor::truncate_kind;
+    const auto kind = transform_ != nullptr ? transform_->take_truncate() : none;
+    if (kind == none) [[likely]]
+        return false;
+    const bool takes_back = takes_rows_back(setup_, kind);
+    notes_[from].has_truncated_rows = !takes_back;
+    return takes_back;
+}
+
+void replaced_rows::follow_readers() {
+    if (base::steady_ms() < readers_due_ms_) return;
+    readers_due_ms_ = base::steady_ms() + readers_interval_ms;
+    if (std::ranges::any_of(notes_ | std::views::values, &note::has_truncated_rows)) report();
 }
 
 void replaced_rows::follow_columns() {
@@ -154,11 +173,12 @@ void replaced_rows::stamp(std::vector<kafka::group_offset>& offsets) const {
     for (auto& each : offsets) {
         const auto found = notes_.find({each.topic, each.partition});
         if (found == notes_.end()) continue;
-        const auto [cleared_offset, has_remains] = found->second;
+        const auto [cleared_offset, has_remains, has_truncated_rows] = found->second;
         each.metadata =
             fmt::format("{}{}{}", has_remains ? remains_prefix : cleared_prefix,
                         std::max<std::int64_t>(cleared_offset, 0), outputs_word(*setup_.component));
         if (!lost_column_.empty()) each.metadata += lacks_word;
+        if (has_truncated_rows) each.metadata += truncated_word;
     }
     former_.stamp(offsets);
 }
@@ -233,6 +253,13 @@ void replaced_rows::report() const {
             "the latest rows of its input lack a column that the SQL reads, so it counts as null "
             "({}); undo the edit that has removed it, or set missing_columns = \"null\"",
             lost_column_));
+    }
+    for (const auto& [partition, each] : notes_) {
+        if (!each.has_truncated_rows || !feeds_a_table(setup_)) continue;
+        return setup_.control->set_partial_trouble(fmt::format(
+            "its results keep the rows that \"{}\" had before a truncate, because no view or copy "
+            "read them at that time; run {}",
+            partition.first, reset_command(setup_)));
     }
     const auto found =
         std::ranges::find_if(notes_, [](const auto& each) { return each.second.has_remains; });

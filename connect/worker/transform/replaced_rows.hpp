@@ -14,8 +14,8 @@ namespace weir::connect::worker {
 
 class cut_input;
 
-// Whether the transform has just dropped a truncate whose rows must get tombstones.
-bool takes_rows_back(const task_setup& setup, data::row_retractor& transform);
+// Whether the rows before a truncate that the transform has dropped must get tombstones.
+bool takes_rows_back(const task_setup& setup, data::row_retractor::truncate_kind kind);
 
 class replaced_rows {
   public:
@@ -28,11 +28,13 @@ class replaced_rows {
     // Before the records of a partition are taken.
     void note_read(const core::partition_name& from, std::int64_t offset);
     // Whether the last record that was taken is such a truncate.
-    bool take_truncate() { return transform_ != nullptr && takes_rows_back(setup_, *transform_); }
+    bool take_truncate(const core::partition_name& from);
     // Commits several times, at the offset of the truncate. All earlier offsets must be committed.
     write_result remove(const kafka::message& truncate, const kafka::membership& member);
     // After a batch: reports a column that the SQL reads and its input has lost.
     void follow_columns();
+    // A view or a copy of the results may be added at any time. Cheap enough for each poll.
+    void follow_readers();
     // Sets the metadata of offsets that are about to be committed.
     void stamp(std::vector<kafka::group_offset>& offsets) const;
 
@@ -40,6 +42,7 @@ class replaced_rows {
     struct note {
         std::int64_t cleared_offset = 0;  // the records below it have no rows; -1: none was read
         bool has_remains = false;
+        bool has_truncated_rows = false;  // they got no tombstones, because nothing kept them
     };
 
     write_result retract(cut_input& cluster, const kafka::message& truncate,
@@ -54,6 +57,7 @@ class replaced_rows {
     topic_writer& writer_;
     cut_gate& gate_;
     std::map<core::partition_name, note> notes_;
+    std::int64_t readers_due_ms_ = 0;
     std::string lost_column_;  // the cause; empty if there is none
 };
 

@@ -214,7 +214,8 @@ read_result row_replay::compute(const record_range& range, std::optional<std::ui
             misfit_ = applied.error().problem.reason;
         if (record.key) rows_.add_input(*record.key, record.value.has_value());
         take_results(origin);
-        const bool truncates = retractor != nullptr && takes_rows_back(setup_, *retractor);
+        const bool truncates =
+            retractor != nullptr && takes_rows_back(setup_, retractor->take_truncate());
         if (truncates && follows_truncates && origin) rows_.remove_computed(*origin);
         return true;
     };

@@ -143,6 +143,7 @@ class transform_run {
     }
 
     write_result process() {
+        replaced_.follow_readers();
         if (messages_.size() == 0) return {};
         const auto began = clock::now();
         if (uncommitted_ == 0) opened_at_ms_ = base::steady_ms();
@@ -183,7 +184,7 @@ class transform_run {
             if (index + 2 < end) prefetch(messages_.at(index + 2));
             ++count;
             done = output_.take(input, now_ms);
-            if (replaced_.take_truncate() && done) [[unlikely]] {
+            if (replaced_.take_truncate(partition) && done) [[unlikely]] {
                 if (last) reader_.progress().give(partition, *std::exchange(last, std::nullopt));
                 done = remove_replaced(input);
             }
