@@ -130,17 +130,18 @@ class Capture(movers.Weir):
 class Debezium(movers.Connect):
     """Its connector in a warm worker of Kafka Connect, into Apache Kafka."""
     label = "Debezium 3.7.0 on Kafka Connect"
+    database = DATABASE
     JSON = "org.apache.kafka.connect.json.JsonConverter"
     # With its defaults, Debezium waits 500 ms for a batch and reads a snapshot with one thread.
     TUNING = {"poll_interval_ms": "5", "max_batch_size": "8192", "max_queue_size": "32768",
               "snapshot_max_threads": "2", **movers.Connect.LARGE_BATCHES}
 
-    def __init__(self, directory, server):
-        plugins = systems.run_tool("tests/peers/debezium.sh")
+    def __init__(self, directory, server, *more_plugins, **worker):
+        plugins = ",".join([systems.run_tool("tests/peers/debezium.sh"), *more_plugins])
         self.kafka = pipelines.Kafka(os.path.dirname(directory))
         try:
             super().__init__(directory, self.kafka.address, heap="-Xms2G -Xmx2G",
-                             plugin_path=plugins, plugin_discovery="service_load")
+                             plugin_path=plugins, plugin_discovery="service_load", **worker)
         except BaseException:
             self.kafka.stop()
             raise
@@ -161,7 +162,7 @@ class Debezium(movers.Connect):
         if self.resume(self.name):
             return
         access = {key.replace(".", "_"): value
-                  for key, value in debezium_access(self.server, DATABASE).items()}
+                  for key, value in debezium_access(self.server, self.database).items()}
         self.configure(self.name, **access, topic_prefix=self.name, slot_name=self.slot,
                        connector_class="io.debezium.connector.postgresql.PostgresConnector",
                        publication_name=self.slot, table_include_list=f"public\\.{table}",
@@ -198,7 +199,7 @@ class Debezium(movers.Connect):
     def stop(self):
         super().stop()
         self.kafka.stop()
-        drop_slot(self.server, self.slot)
+        drop_slot(self.server, self.slot, self.database)
 
 
 def wait_for_idle(server, slot):
@@ -206,11 +207,11 @@ def wait_for_idle(server, slot):
                     f"the slot {slot} is idle")
 
 
-def drop_slot(server, slot):
+def drop_slot(server, slot, database=DATABASE):
     wait_for_idle(server, slot)
     if server.slot(slot):
         server.sql(f"select pg_drop_replication_slot('{slot}')")
-    server.sql(f"drop publication if exists {slot}", DATABASE)
+    server.sql(f"drop publication if exists {slot}", database)
 
 
 class Bench:

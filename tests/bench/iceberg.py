@@ -1,11 +1,13 @@
 #!/usr/bin/python3
 """From Postgres to an Iceberg table in a directory, with everything on this machine: the first
 load, and a backlog of updates of random rows. Time counts from the start of Weir until it has
-committed and exited, so the updates include building the key index. DuckDB checks each result."""
+committed and exited, so the updates include building the key index. DuckDB checks each result.
+The peer is already running; its time counts from its first record until its last commit."""
 import contextlib
 import os
 import subprocess
 import sys
+import tempfile
 import time
 
 HERE = os.path.dirname(os.path.abspath(__file__))
@@ -16,7 +18,9 @@ import iceberg_readers
 # isort: split
 import document
 import pipelines
+import systems
 from avro import READ, TABLE, insert
+from iceberg_connect import ConnectIceberg
 from lake import children_cpu
 from node import wait_for
 from postgres_capture import Capture, component, source
@@ -55,17 +59,50 @@ def measure(weir, server, count):
             "anonymous_mib": memory}
 
 
+def measure_peer(peer, count):
+    total = peer.row_count("orders") + count
+    peer.begin("orders")
+    began, cpu = time.monotonic(), peer.total_cpu()
+    peer.finish("orders", total)
+    seconds, cpu = time.monotonic() - began, peer.total_cpu() - cpu
+    peer.pause()
+    return {"records_per_s": round(count / seconds), "cpu_s_per_million": cpu * 1e6 / count}
+
+
+def start_peer(options, server, stack):
+    """None if Java is not installed."""
+    os.makedirs(options.directory, exist_ok=True)
+    directory = stack.enter_context(tempfile.TemporaryDirectory(dir=options.directory))
+    try:
+        peer = ConnectIceberg(os.path.join(directory, "connect"), server)
+    except systems.Unavailable as error:
+        print(f"SKIPPED: {error} is not here", file=sys.stderr)
+        return None
+    stack.callback(peer.stop)
+    count = min(options.rows, 500_000)
+    server.sql(f"""create table warm(like orders including all);
+        insert into warm select * from orders limit {count}""")
+    peer.warm_up(count)
+    peer.add_sink("orders")
+    return peer
+
+
 def repetition(options):
     with Postgres(max_wal_size="8GB", autovacuum="off") as server, contextlib.ExitStack() as stack:
         weir = stack.push(Capture({}))
         server.sql(TABLE)
         insert(server, 0, options.rows)
-        weir.write(source("pg", {"dsn": server.dsn(), "format": "exact"}) + component(
+        peer = start_peer(options, server, stack)
+        captured = {"dsn": server.dsn(), "format": "exact", "tables": ["public.orders"]}
+        weir.write(source("pg", captured) + component(
             "sink", "lake", {"from": ["pg.*"], "warehouse": weir.path("lake"),
                              "commit.every": "10s"}, "iceberg"))
-        yield {"work": "load", "system": "Weir", **measure(weir, server, options.rows)}
-        update(server, options.rows, options.updates)
-        yield {"work": "updates", "system": "Weir", **measure(weir, server, options.updates)}
+        for work, count in (("load", options.rows), ("updates", options.updates)):
+            if work == "updates":
+                update(server, options.rows, count)
+            yield {"work": work, "system": "Weir", **measure(weir, server, count)}
+            if peer:
+                yield {"work": work, "system": peer.label, **measure_peer(peer, count)}
 
 
 def main():
