@@ -56,7 +56,10 @@ struct file_sink::slot {
     std::size_t memory_bytes = 0;  // of `file`, when it was last counted
     finished_file range;           // of `file`
     std::int64_t begun_ms = 0;
+    // At its latest record: the clock, the time spent on files, and the record's own time.
     std::int64_t touched_ms = 0;
+    std::int64_t touched_work_ms = 0;
+    std::int64_t record_ms = 0;
     std::uint64_t used = 0;
     bool due = false;
 };
@@ -66,6 +69,7 @@ struct file_sink::partition {
     std::int32_t number = 0;
     std::int64_t taken = -1;     // the next offset after what was taken
     std::uint32_t topic_id = 0;  // 0: unknown
+    std::int64_t record_ms = 0;  // the time of its latest record
     bool has_skipped = false;
     bool has_begun = false;                  // a record was there
     std::unique_ptr<partition_store> files;  // with {offset}
@@ -389,10 +393,10 @@ result<> file_sink::begin(slot& of, const weir_record& first) {
     }
     of.range = {first.offset, first.offset, time_of(first), of.name};
     of.begun_ms = now_ms_;
-    of.touched_ms = idle_clock_ms();
+    touch(of, first);
     of.due = false;
     open_.push_back(&of);
-    ++begun_count_;
+    ++work_.begun_count;
     return {};
 }
 
@@ -427,12 +431,28 @@ result<> file_sink::finish(slot& of) {
     return {};
 }
 
+void file_sink::touch(slot& of, const weir_record& record) {
+    of.touched_ms = now_ms_;
+    of.touched_work_ms = work_.spent_ms;
+    of.record_ms = time_of(record);
+    if (of.owner != nullptr) of.owner->record_ms = of.record_ms;
+}
+
+// Records wait while files are begun and finished, so counting that time would finish ever more
+// files. It counts only if the records' own times show the pause too.
+bool file_sink::is_idle(const slot& of) const {
+    const auto quiet_ms = now_ms_ - of.touched_ms;
+    const bool has_paused =
+        of.owner == nullptr || of.owner->record_ms - of.record_ms >= options_.roll_idle_ms;
+    const auto busy_ms = has_paused ? 0 : work_.spent_ms - of.touched_work_ms;
+    return quiet_ms - busy_ms >= options_.roll_idle_ms;
+}
+
 result<> file_sink::finish_due(bool all) {
     for (std::size_t index = open_.size(); index-- > 0;) {
         auto& each = *open_[index];
         const bool old = each.owner != nullptr && now_ms_ - each.begun_ms >= options_.roll_every_ms;
-        const bool idle = idle_clock_ms() - each.touched_ms >= options_.roll_idle_ms;
-        if (!(all || each.due || old || idle)) continue;
+        if (!(all || each.due || old || is_idle(each))) continue;
         if (const auto done = finish(each); !done) return done;
     }
     return publish();
@@ -541,7 +561,7 @@ result<> file_sink::append(const weir_record& record, weir_result& answer) {
     }
     if (verdict != sink_file::verdict::added) return {};
     into.range.last = record.offset;
-    into.touched_ms = idle_clock_ms();
+    touch(into, record);
     count_memory(into);
     const bool is_complete = into.file->size_bytes() >= options_.roll_size_bytes ||
                              into.file->row_count() >= options_.roll_records;
@@ -559,15 +579,13 @@ void file_sink::report_left_out(slot& of) {
     }
 }
 
-// Records wait while files are opened and finished. If that counted as idle time, a backlog would
-// finish ever more files.
 sdk::outcome file_sink::put(std::span<const weir_record> records, std::span<weir_result> results) {
     now_ms_ = clock_();
-    const auto before = std::pair(open_.size(), begun_count_);
+    const auto before = std::pair(open_.size(), work_.begun_count);
     auto done = take_all(records, results);
-    if (before != std::pair(open_.size(), begun_count_)) {
+    if (before != std::pair(open_.size(), work_.begun_count)) {
         const auto began_ms = std::exchange(now_ms_, clock_());
-        file_work_ms_ += now_ms_ - began_ms;
+        work_.spent_ms += now_ms_ - began_ms;
     }
     return done;
 }

@@ -106,7 +106,8 @@ class file_sink final : public sdk::sink {
     void renew_locks();
 
     sdk::outcome take_all(std::span<const weir_record> records, std::span<weir_result> results);
-    std::int64_t idle_clock_ms() const { return now_ms_ - file_work_ms_; }
+    void touch(slot& of, const weir_record& record);
+    bool is_idle(const slot& of) const;
 
     sdk::host host_;
     bool has_warned_of_descriptors_ = false;
@@ -133,8 +134,10 @@ class file_sink final : public sdk::sink {
     bool again_ = false;                    // the call before ended early
     bool is_again_ = false;                 // this call is the same one
     std::int64_t now_ms_ = 0;
-    std::int64_t file_work_ms_ = 0;  // in calls of put() that have begun or finished a file
-    std::uint64_t begun_count_ = 0;
+    struct file_work {
+        std::int64_t spent_ms = 0;  // in calls of put() that have begun or finished a file
+        std::uint64_t begun_count = 0;
+    } work_;
     std::uint64_t uses_ = 0;
     sink_figures figures_;
     std::int64_t reported_ms_ = INT64_MIN;

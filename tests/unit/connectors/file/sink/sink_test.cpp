@@ -114,6 +114,19 @@ TEST_F(file_sink_task, the_time_for_opening_a_file_is_not_idleness) {
     EXPECT_EQ(names(), names_list{});
 }
 
+TEST_F(file_sink_task, a_busy_file_does_not_keep_a_quiet_one_open) {
+    auto options = options_for("out/{key}/{partition}-{offset}");
+    options.roll_idle_ms = 300;
+    start(options);
+    const std::vector<sample> samples = {at(0, "quiet"), at(300, "busy")};
+    const std::vector records = {samples[0].record(), samples[1].record()};
+    tick_ms_ = 400;
+    EXPECT_TRUE(put(*task_, records).outcome.is_ok());
+    tick_ms_ = 0;
+    EXPECT_TRUE(take(0, 0).outcome.is_ok());
+    EXPECT_EQ(names(), names_list{"out/quiet/0-0"});
+}
+
 TEST_F(file_sink_task, borders_of_record_time_are_borders_of_files) {
     start(options_for("out/{ts:%S}/{partition}-{offset}"));
     const std::vector<sample> samples = {
