@@ -120,7 +120,8 @@ void iceberg_sink::report() {
     }
     if (damaged.size() > 1) {
         damaged.pop_back();
-        problem += ". The property weir.problem has those of " + base::join(damaged, ", ");
+        problem += ". These tables also have a problem, in their property weir.problem: " +
+                   base::join(damaged, ", ");
     }
     host.set_problem(problem);
     const auto& counts = context_.counts;

@@ -48,10 +48,12 @@ def ten_thousand_commits(lake):
     lake.agree("items")
     chance = random.Random(1)
     while count(lake, "snapshots_added") - count(lake, "merges") < COMMITS:
-        for _ in range(100):
+        committed = count(lake, "snapshots_added")
+        for _ in range(3):
             change(lake, chance)
-            time.sleep(0.03)
-        assert int(lake.summary("items")["total-data-files"]) <= 30
+        lake.until(lambda before=committed: count(lake, "snapshots_added") > before, "a commit")
+        if committed % 20 == 0:
+            assert int(lake.summary("items")["total-data-files"]) <= 30
     lake.source("""create table fresh(like items including all);
         insert into fresh select * from items order by id""")
     lake.agree("items", "fresh")

@@ -209,6 +209,18 @@ def key_column_that_another_engine_renames(lake):
     lake.agree("t")
 
 
+@full_scenario
+def renamed_key_column_of_keyed_records(lake):
+    tables = lake.use_catalog().client()
+    lake.logs({"schema": "id int, n int", "primary.key.mode": "record_value",
+               "primary.key.fields": ["id"]})
+    lake.produce({"id": 1, "n": 1})
+    lake.shows("default.events", [(1, 1)])
+    tables.load_table("default.events").update_schema().rename_column("id", "number").commit()
+    lake.produce({"id": 1, "n": 2})
+    assert 'renamed its key column "id"' in lake.failure()
+
+
 @scenario
 def later_column_that_resembles_an_excluded_one(lake):
     lake.source(PEOPLE)

@@ -88,7 +88,8 @@ void watch_lost_columns(const run_context& context, table& target,
             if (!is_definition) ledger.written.try_emplace(id, name);
         } else if (!is_untouched && !is_kept) {
             lost = name;
-            has_lost_key |= ledger.key_sources.contains(name);
+            has_lost_key |=
+                std::ranges::count(wanted.key, name) > 0 || ledger.key_sources.contains(name);
         }
     }
     if (lost.empty() || target.is_empty()) return;

@@ -226,7 +226,9 @@ result<> record_router::require(const input& in, wanted_table wanted, bool is_co
     }
     const auto before = target.columns();
     if (auto done = target.require(wanted); !done) return done;
-    if (is_copy) watch_lost_columns(context_, target, before, wanted, in.record);
+    const bool has_keys =
+        options_.keys == key_mode::record_key || options_.keys == key_mode::record_value;
+    if (is_copy || has_keys) watch_lost_columns(context_, target, before, wanted, in.record);
     if (wanted.by == wanted_by::changes && is_copy && !options_.columns.schema &&
         row_form(in.record.value).row().schema != nullptr)
         watch_columns(context_, target, before, wanted, in.record);
