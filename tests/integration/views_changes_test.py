@@ -300,12 +300,11 @@ def reader_that_is_added_after_a_truncate(views):
 
 
 @full_scenario
-def rows_that_have_left_the_range_of_the_clock(views):
+def rows_that_have_left_the_range_of_the_clock(views, sql="select id from t where due > now()"):
     views.source("""create table t(id int primary key, due timestamptz);
         alter table t replica identity full""")
     views.capture = {"format": "exact"}
-    views.more = component("transform", "due", {
-        "sql": "select id from t where due > now()", "to": "due"}, None)
+    views.more = component("transform", "due", {"sql": sql, "to": "due"}, None)
     counted = views.add("counted", "", "select count(*) as n from due")
     views.run()
     views.until(lambda: "streaming from" in views.weir.log(), "the stream")
@@ -316,6 +315,12 @@ def rows_that_have_left_the_range_of_the_clock(views):
     views.shows(counted, [{"n": 2}])
     views.source("truncate t")
     views.shows(counted, [{"n": 0}])
+
+
+@full_scenario
+def clock_in_a_subquery(views):
+    rows_that_have_left_the_range_of_the_clock(
+        views, "with x as (select id, due > now() as stays from t) select id from x where stays")
 
 
 @full_scenario

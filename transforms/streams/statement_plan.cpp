@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "connect/converters/converter.hpp"
 #include "transforms/streams/output_headers.hpp"
@@ -50,19 +51,61 @@ bool has_more_than_key(const json* row, const json* key) {
     return false;
 }
 
-std::optional<int> find_clock(const sql::syntax_node& of) {
-    if (of.kind == sql::node_kind::call && sql::is_clock_function(of.names.back())) return of.at;
-    for (const auto& each : of.arguments) {
-        if (const auto found = find_clock(each)) return found;
+// Finds a call of the clock that may decide which rows a change has, or where they are written.
+class clock_search {
+  public:
+    std::optional<int> in_statement(const sql::select_statement& of) {
+        for (const auto& each : of.outputs) {
+            if (each.name == "_key" || each.name == "_topic") search(each.value);
+        }
+        search_rows(of);
+        return found_;
     }
-    return std::nullopt;
-}
+
+  private:
+    void search(const sql::syntax_node& of) {
+        if (found_) return;
+        if (of.kind == sql::node_kind::call && sql::is_clock_function(of.names.back()))
+            found_ = of.at;
+        if (of.select) search(*of.select);
+        for (const auto& each : of.arguments)
+            search(each);
+    }
+
+    // The references to a query of WITH share it.
+    void search(const sql::select_statement& inner) {
+        if (!seen_.insert(&inner).second) return;
+        for (const auto& each : inner.outputs)
+            search(each.value);
+        search_rows(inner);
+    }
+
+    void search(const sql::select_origin& item) {
+        if (item.function) search(*item.function);
+        if (item.select) search(*item.select);
+        if (item.on) search(*item.on);
+        for (const auto& each : item.group)
+            search(each);
+    }
+
+    void search_rows(const sql::select_statement& of) {
+        if (of.where) search(*of.where);
+        if (of.having) search(*of.having);
+        for (const auto& each : of.from)
+            search(each);
+        for (const auto& each : of.branches)
+            search(*each);
+    }
+
+    std::optional<int> found_;
+    std::set<const sql::select_statement*> seen_;
+};
 
 }  // namespace
 
 [[gnu::cold]] result<std::unique_ptr<statement_plan>> statement_plan::bind(
     sql::select_statement syntax, sql::topic_shape shape, const data::stream_definition& options) {
-    const auto clock_at = syntax.where ? find_clock(*syntax.where) : std::nullopt;
+    const auto clock_at = clock_search().in_statement(syntax);
     auto source = sql::row_source::bind(syntax, std::move(shape));
     if (!source) return std::unexpected(source.error());
     auto columns = projection::bind(syntax, (*source)->names(), options.is_tolerant);
