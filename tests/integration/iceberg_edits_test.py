@@ -221,6 +221,29 @@ def renamed_key_column_of_keyed_records(lake):
     assert 'renamed its key column "id"' in lake.failure()
 
 
+@full_scenario
+def key_column_that_is_renamed_without_definitions(lake):
+    lake.source(PEOPLE + ", (2, 'other')")
+    lake.capture(source={"format": "debezium"})
+    lake.agree("t")
+    lake.source("alter table t rename id to i; update t set ssn = 'a' where i = 1")
+    lake.until(lambda: len(lake.rows("t")) == 4, "the back-fill")
+    lake.problem("older rows lack the new key column")
+    done = weir("reset", "shop", "--yes", "--file", lake.weir.file)
+    assert done.returncode == 0, done
+    lake.until(lambda: len(lake.rows("t")) == 2 and lake.is_healthy(), "the new load")
+
+
+@full_scenario
+def key_with_fewer_columns(lake):
+    def typed(**row):
+        fields = [{"field": each, "type": "int32"} for each in row]
+        return {"schema": {"type": "struct", "fields": fields}, "payload": row}
+    lake.logs({"primary.key.mode": "record_key"})
+    lake.produce(*((typed(**key), typed(a=1, b=1)) for key in ({"a": 1, "b": 1}, {"a": 1})))
+    lake.until(lambda: 'key lacks the column "b"' in lake.weir.log(), "a warning")
+
+
 @scenario
 def later_column_that_resembles_an_excluded_one(lake):
     lake.source(PEOPLE)

@@ -101,6 +101,20 @@ void watch_lost_columns(const run_context& context, table& target,
         snapshot_repairs ? record.timestamp_ms : 0);
 }
 
+void watch_new_key(table& target, const std::vector<column>& before, const wanted_table& wanted,
+                   const weir_record& record) {
+    const data::row_form value(record.value);
+    if (wanted.by == wanted_by::definition || target.is_empty() ||
+        (value.is_of_view() && !value.is_unwrapped()))
+        return;
+    for (const auto& each : wanted.key) {
+        if (std::ranges::count(before, each, &column::name) > 0) continue;
+        target.note_problem("its older rows lack the new key column " + base::json::quoted(each) +
+                            ", so no change replaces them; for a captured table, run `weir reset` "
+                            "for its source, and set format = \"exact\" to follow such changes");
+    }
+}
+
 result<> check_key_columns(const run_context& context, const table& target,
                            const std::vector<std::string>& key) {
     for (const auto& [id, name] : target.ledger.written) {
@@ -113,6 +127,18 @@ result<> check_key_columns(const run_context& context, const table& target,
                       context.options.name + "`");
     }
     return {};
+}
+
+void warn_of_shorter_key(run_context& context, const table& target,
+                         const std::vector<std::string>& key) {
+    for (const auto& [name, encoding] : target.ledger.key_sources) {
+        if (std::ranges::count(key, name) > 0 || target.is_empty()) continue;
+        context.warn_once("shorter key " + target.name().text(),
+                          "table " + target.name().text() + ": a record's key lacks the column " +
+                              base::json::quoted(name) +
+                              " of earlier keys, so it replaces or deletes all rows that match its "
+                              "other columns; set primary.key.fields to require that column");
+    }
 }
 
 result<> check_numeric(const run_context& context, table& target, const wanted_table& wanted) {

@@ -14,9 +14,17 @@ void watch_lost_columns(const run_context& context, table& target,
                         const std::vector<column>& before, const wanted_table& wanted,
                         const weir_record& record);
 
+// Likewise. Reports a problem if the key has a column that older rows lack, so that no change finds
+// them. A definition is followed by a truncate, and a view deletes its former keys.
+void watch_new_key(table& target, const std::vector<column>& before, const wanted_table& wanted,
+                   const weir_record& record);
+
 // Fails if another engine has dropped or renamed one of these key columns of a copy.
 [[nodiscard]] result<> check_key_columns(const run_context& context, const table& target,
                                          const std::vector<std::string>& key);
+
+void warn_of_shorter_key(run_context& context, const table& target,
+                         const std::vector<std::string>& key);
 
 // Reports a problem if the options now include a column that older rows lack. Fails if the source
 // has renamed an excluded column, because the sink would then write its values.

@@ -232,6 +232,7 @@ result<> record_router::require(const input& in, wanted_table wanted, bool is_co
     if (wanted.by == wanted_by::changes && is_copy && !options_.columns.schema &&
         row_form(in.record.value).row().schema != nullptr)
         watch_columns(context_, target, before, wanted, in.record);
+    if (is_copy || has_keys) watch_new_key(target, before, wanted, in.record);
     return {};
 }
 
@@ -253,6 +254,8 @@ routed<row_mapping*> record_router::mapping_for(const input& in) {
             return std::unexpected(done.error());
     }
     const bool is_change = traits.is_event || traits.is_of_view;
+    if (!is_change && to.target != nullptr && !shape.key.empty())
+        warn_of_shorter_key(context_, *to.target, shape.key);
     if (traits.is_removal &&
         (is_change || !shape.key.empty() || row_form(in.record.value).is_absent())) {
         const auto is_missing = [&](const std::string& name) {
