@@ -324,6 +324,12 @@ def clock_in_a_subquery(views):
 
 
 @full_scenario
+def clock_in_a_function_that_returns_rows(views):
+    rows_that_have_left_the_range_of_the_clock(
+        views, "select id, unnest(case when due > now() then array[1] end) as n from t")
+
+
+@full_scenario
 def truncate_survives_later_compaction(views):
     views.source(ITEMS)
     views.capture = {"format": "exact"}

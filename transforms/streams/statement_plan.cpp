@@ -6,6 +6,7 @@
 #include <set>
 
 #include "connect/converters/converter.hpp"
+#include "transforms/sql/binding/set_function.hpp"
 #include "transforms/streams/output_headers.hpp"
 
 namespace weir::transforms::streams {
@@ -57,6 +58,7 @@ class clock_search {
     std::optional<int> in_statement(const sql::select_statement& of) {
         for (const auto& each : of.outputs) {
             if (each.name == "_key" || each.name == "_topic") search(each.value);
+            search_sets(each.value);
         }
         search_rows(of);
         return found_;
@@ -70,6 +72,12 @@ class clock_search {
         if (of.select) search(*of.select);
         for (const auto& each : of.arguments)
             search(each);
+    }
+
+    void search_sets(const sql::syntax_node& of) {
+        if (sql::set_function_of(of) != nullptr) return search(of);
+        for (const auto& each : of.arguments)
+            search_sets(each);
     }
 
     // The references to a query of WITH share it.
@@ -358,7 +366,12 @@ result<void> statement_plan::find_former_rows(const plan_input& input, const jso
         former_.push_back(found);
         return {};
     };
-    return source_->for_each(input.record, object, trust, input.in, std::ref(note));
+    auto done = source_->for_each(input.record, object, trust, input.in, std::ref(note));
+    // A function of the clock may have returned rows then, although it returns none now.
+    const bool keeps_target = !projection_.key_part() && !projection_.topic_part();
+    if (done && reads_clock_ && keeps_target && former_.empty())
+        done = note(source_->row().cells(), false);
+    return done;
 }
 
 // Removes the former rows that no result from `first` on replaces. The removals come first.
