@@ -96,6 +96,8 @@ std::string_view aiven_placeholder(std::string variable) {
 std::string aiven_template(table_draft& draft, std::string_view key) {
     auto rest = draft.effective(key);
     if (rest.contains('%')) draft.error(key, "must not contain %");
+    if (matches_any("/*|*//*", rest))
+        draft.error(key, "must not begin with a slash, or have two in a row");
     if (rest.contains("local_date") && draft.effective("file.name.timestamp.timezone").empty())
         draft.set({key, "timezone"}, "local");
     std::string out;

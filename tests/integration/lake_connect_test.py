@@ -154,6 +154,7 @@ def refusals(lake):
             (confluent, "topics.dir", "{key}"),
             (confluent, "topics.dir", "topics/"),
             (aiven, "file.name.template", "{{key}}"),
+            (aiven, "aws.s3.prefix", "/b/"),
             (aiven, "format.output.type", "avro")):
         status, text = put(lake, "refused", make(lake, {key: value}))
         assert status == 400 and key in text, (key, text)

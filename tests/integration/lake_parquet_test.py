@@ -261,14 +261,16 @@ def first_record_after_a_restart_is_a_tombstone(files):
         "sql": 'select md5(email) as email, id from "shop.public.u"', "to": "hashed"}, None)
         + sink("secret", {**listed, "from": ["hashed"], "tolerance": "all"})
         + sink("clear", {**listed, "smt": [unwrap]})
-        + sink("nested", {"fields": ["value"], "smt": [unwrap]}))
-    for each in ("secret", "clear", "nested"):
+        + sink("nested", {"fields": ["value"], "smt": [unwrap]})
+        + sink("automatic", {"smt": [unwrap]}))
+    for each in ("secret", "clear", "nested", "automatic"):
         files.rows(each, 2)
     files.weir.stop()
     files.source("delete from u where id = 1")
     files.weir.start()
     assert files.rows("clear", 3)[2] == {"email": "b@x", "_op": "d"}
     assert "b@x" not in str(files.rows("nested", 3)[2])
+    files.until(lambda: "their keys are only in _key" in files.weir.log(), "a warning")
     files.source("insert into u values ('d@x', 3)")
     assert "@x" not in str(files.rows("secret", 3))
     assert "the delete would match no row" in files.weir.log()
@@ -504,7 +506,7 @@ def row_groups_under_little_memory(files):
 def first_record_is_corrected(files):
     files.logs({"schema": "n int", "roll.records": 2})
     files.produce({"n": 0.5}, *({"n": n} for n in range(1, 6)))
-    files.until(lambda: "is not an integer" in files.weir.page("/health"), "a bad record")
+    wait_for(lambda: "is not an integer" in files.weir.page("/health"), SECONDS, "a bad record")
     files.reload(files.files({"schema": "n float8", "roll.records": 2}, "events"))
     assert sorted(row["n"] for row in files.rows("events", 6)) == [0.5, 1, 2, 3, 4, 5]
 

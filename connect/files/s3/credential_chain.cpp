@@ -73,7 +73,7 @@ bool has_login(const profile& keys) {
     });
 }
 
-// A value of s3.credentials.
+// A value of s3.login_source.
 std::string_view first_configured_source() {
     if (!environment("AWS_ACCESS_KEY_ID").empty() || !environment("AWS_SECRET_ACCESS_KEY").empty())
         return "environment";
