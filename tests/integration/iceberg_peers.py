@@ -31,10 +31,9 @@ def s3_of(perform):
     outside programs, which need the length in the answer to HEAD and upload in chunks."""
     if os.environ.get("WEIR_STORE") == "minio":
         return S3(f"http://{perform.args[0]}")
-    from moto.server import create_backend_app
     from werkzeug.serving import make_server
     logging.getLogger("werkzeug").setLevel(logging.ERROR)
-    server = make_server("127.0.0.1", 0, create_backend_app("s3"), threaded=True)
+    server = make_server("127.0.0.1", 0, object_store.moto_application(), threaded=True)
     threading.Thread(target=server.serve_forever, daemon=True).start()
     return S3(f"http://127.0.0.1:{server.port}")
 

@@ -11,6 +11,7 @@ import os
 import re
 import subprocess
 import tempfile
+import threading
 import urllib.parse
 
 import boto3
@@ -24,6 +25,7 @@ from lake_python import peer
 from node import free_port, wait_for
 
 KEY, SECRET = "weir", "hush/hush+hush"
+MOTO_LOCK = threading.Lock()
 BUCKETS = (f"lake{number}" for number in itertools.count())
 
 
@@ -107,6 +109,19 @@ def reply_of(status, body, headers):
     return Reply(status, body, {name: value for name, value in headers if name.lower() not in own})
 
 
+def moto_application():
+    """It serves one request at a time: moto closes a replaced object while it is still read."""
+    from moto.server import create_backend_app
+    application = create_backend_app("s3")
+    serve = application.wsgi_app
+
+    def serve_alone(environment, start_response):
+        with MOTO_LOCK:
+            return serve(environment, start_response)
+    application.wsgi_app = serve_alone
+    return application
+
+
 @contextlib.contextmanager
 def server():
     """Yields the function that performs a request."""
@@ -114,8 +129,7 @@ def server():
         with minio() as url:
             yield functools.partial(forward, url.removeprefix("http://"))
         return
-    from moto.server import create_backend_app
-    application = create_backend_app("s3")
+    application = moto_application()
     logging.getLogger("moto").setLevel(logging.CRITICAL)
 
     def perform(request):
