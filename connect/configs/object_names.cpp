@@ -142,9 +142,12 @@ std::string confluent_object_names(table_draft& draft) {
 // The older key aws.s3.prefix takes precedence.
 std::string aiven_object_names(table_draft& draft) {
     const auto extension = extension_of(base::lower(value_of(draft, "file.compression.type")));
-    if (!draft.effective("aws.s3.prefix").empty())
+    if (!draft.effective("aws.s3.prefix").empty()) {
+        if (!draft.effective("file.name.template").empty())
+            draft.warn("file.name.template", "has no effect, because aws.s3.prefix is set");
         return aiven_template(draft, "aws.s3.prefix") + "{topic}-{partition}-{offset:20}" +
                extension;
+    }
     if (draft.effective("file.name.template").empty())
         return "{topic}-{partition}-{offset}" + extension;
     return aiven_template(draft, "file.name.template");

@@ -93,6 +93,7 @@ def order_of_sources(lake):
                                            **issuer.from_source(4))
     assert signer(lake, lake.store.options, **everything) == "weir"
     assert signer(lake, {"s3.profile": "other"}, **everything) == "other"
+    assert signer(lake, {}, AWS_DEFAULT_PROFILE="other", **issuer.from_source(2)) == "other"
     assert signer(lake, {"s3.role_arn": ROLE, "s3.external_id": "x y"}, **everything) == "role.env"
     assert "cannot assume the role" in signer(lake, {"s3.role_arn": ROLE + "2"}, **everything)
     assert signer(lake, {"s3.endpoint": None}, AWS_ENDPOINT_URL=lake.store.gateway.url,

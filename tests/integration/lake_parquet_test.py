@@ -356,6 +356,7 @@ def tombstones_before_typed_rows(files):
     files.logs({})
     files.produce(("1", None))
     assert files.rows("events", 1)[0]["_op"] == "d"
+    files.until(lambda: "their keys are only in _key" in files.weir.log(), "a warning")
     schema = {"type": "struct", "fields": [{"field": "n", "type": "int32"}]}
     files.produce(("2", {"schema": schema, "payload": {"n": 5}}))
     assert "_value" not in files.tables("events", 2)[1].column_names

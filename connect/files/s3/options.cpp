@@ -65,7 +65,7 @@ bool is_bucket_name(std::string_view name) {
 }
 
 std::string default_profile_name() {
-    return first_of({environment("AWS_PROFILE"), "default"});
+    return first_of({environment("AWS_PROFILE"), environment("AWS_DEFAULT_PROFILE"), "default"});
 }
 
 std::string aws_endpoint(std::string_view service, const std::string& region) {

@@ -460,8 +460,7 @@ record_table::verdict record_table::append(const weir_record& record, file_colum
     // The members of a tombstone's key are a convenience, and may have other types than the row's.
     // Without _op, they would look like an update.
     const bool shows_key = form.is_absent() && plan.has_operation;
-    if (shows_key && !options_.schema && !columns.layout.has_members() && options_.fields.empty() &&
-        shape.kind == record_kind::rowless)
+    if (shows_key && !options_.schema && !columns.layout.has_members() && options_.fields.empty())
         warn("bare " + std::string(data::view(record.topic)),
              "a file of topic " + std::string(data::view(record.topic)) +
                  " has only tombstones, and no row has shown the task its columns, so the members "
