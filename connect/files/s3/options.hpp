@@ -35,8 +35,8 @@ inline constexpr std::array option_table = {
     sdk::option{.name = "s3.profile", .text = "Profile in ~/.aws that provides the credentials."},
     sdk::option{.name = "s3.login_source",
                 .valid = "environment|web_identity|profile|container|instance",
-                .text = "The only source of credentials to use. Default: the first one that is "
-                        "configured."},
+                .text = "Where the sink gets its AWS credentials. By default, it tries these "
+                        "sources in order and uses the first that is configured."},
     sdk::option{.name = "s3.role_arn", .text = "Role to assume with the credentials."},
     sdk::option{.name = "s3.external_id",
                 .type = WEIR_OPTION_SECRET,

@@ -52,6 +52,10 @@ bool follows_dropped_truncate(const weir_record& record) {
     return header_text(record, data::first_row_header) == data::view(record.topic);
 }
 
+bool takes_keys_from_records(const sink_options& options) {
+    return options.keys == key_mode::record_key || options.keys == key_mode::record_value;
+}
+
 }  // namespace
 
 record_router::feed& record_router::feed_for(std::string_view input_topic,
@@ -101,8 +105,7 @@ routed<> record_router::add(const weir_record& record, std::size_t index) {
     const input in{record, index, feed_for(input_topic, origin)};
     if (auto done = find_table(in.to, nullptr); !done) return done;
     if (is_applied(in)) return {};
-    const bool has_keys =
-        options_.keys == key_mode::record_key || options_.keys == key_mode::record_value;
+    const bool has_keys = takes_keys_from_records(options_);
     routed<> done;
     if (options_.keys == key_mode::kafka && (op == 'd' || op == 't') && in.to.target != nullptr)
         context_.warn_once(
@@ -226,8 +229,7 @@ result<> record_router::require(const input& in, wanted_table wanted, bool is_co
     }
     const auto before = target.columns();
     if (auto done = target.require(wanted); !done) return done;
-    const bool has_keys =
-        options_.keys == key_mode::record_key || options_.keys == key_mode::record_value;
+    const bool has_keys = takes_keys_from_records(options_);
     if (is_copy || has_keys) watch_lost_columns(context_, target, before, wanted, in.record);
     if (wanted.by == wanted_by::changes && is_copy && !options_.columns.schema &&
         row_form(in.record.value).row().schema != nullptr)

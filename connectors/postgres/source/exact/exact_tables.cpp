@@ -364,7 +364,6 @@ void exact_events::note_parent_names(const table_definition& next) {
     }
 }
 
-// The host knows only the readers of this pipeline, so the others get a header.
 // A view may name a partitioned table above it.
 bool exact_events::has_view(const relation& table) const {
     const auto is_read = [&](const table_facts& each) {
@@ -393,6 +392,7 @@ void exact_events::find_reused_names() {
     }
 }
 
+// The host knows only the readers of this pipeline, so the others get a header.
 void exact_events::note_redefined(const relation& table, const redefinition& change) {
     const auto& options = with_.settings.events;
     if (change.columns.empty()) return;
