@@ -56,11 +56,17 @@ bool has_more_than_key(const json* row, const json* key) {
 class clock_search {
   public:
     std::optional<int> in_statement(const sql::select_statement& of) {
+        in_target(of);
+        for (const auto& each : of.outputs)
+            search_sets(each.value);
+        search_rows(of);
+        return found_;
+    }
+
+    std::optional<int> in_target(const sql::select_statement& of) {
         for (const auto& each : of.outputs) {
             if (each.name == "_key" || each.name == "_topic") search(each.value);
-            search_sets(each.value);
         }
-        search_rows(of);
         return found_;
     }
 
@@ -122,6 +128,7 @@ class clock_search {
         new statement_plan(std::move(*source), std::move(*columns)));
     out->clock_at_ = clock_at;
     out->reads_clock_ = clock_at.has_value();
+    out->target_reads_clock_ = clock_search().in_target(syntax).has_value();
     out->is_log_ = out->source_->row().uses("_op") || out->row().reads_old_row();
     const auto avro_types = options.writes_avro_values ? out->bind_avro() : data::typed_columns();
     if (!avro_types) return std::unexpected(avro_types.error());
@@ -249,15 +256,23 @@ result<void> statement_plan::apply(const plan_input& input, key_headers& keys) {
         keys.take(record, input.decoder, projection_, row(), input.in.memory);
     if (is_log_ || (!removes && record.change.empty())) return write_rows(input);
     if (clock_at_) [[unlikely]]
-        row().warn(*std::exchange(clock_at_, std::nullopt),
-                   "a row is compared with the clock only when it changes, so it does not leave "
-                   "the output as time passes; for that, set stateful = true");
+        warn_of_clock();
     if (record.row != nullptr) targets_check_.take(record, input.decoder, input.in.memory);
     const auto first = input.out.size();
     auto done = removes || may_replace_row(record) ? write_change(input) : write_rows(input);
     if (input.out.size() > first + 1 && !events_)
         targets_check_.note_results(std::span(input.out).subspan(first));
     return done;
+}
+
+[[gnu::cold]] void statement_plan::warn_of_clock() {
+    row().warn(*std::exchange(clock_at_, std::nullopt),
+               target_reads_clock_
+                   ? "_key or _topic is computed from the clock, so later updates and deletes do "
+                     "not find their row in the output; use a column of the row, or select _op for "
+                     "a log of changes"
+                   : "a row is compared with the clock only when it changes, so it does not leave "
+                     "the output as time passes; for that, set stateful = true");
 }
 
 result<void> statement_plan::write_change(const plan_input& input) {

@@ -52,6 +52,7 @@ class statement_plan {
     void inherit(const plan_input& input);
     void add_types(const plan_input& input, topic_record& into) const;
     void add_key_headers(const plan_input& input, topic_record& into) const;
+    void warn_of_clock();
     result<void> write_change(const plan_input& input);
     result<void> write_rows(const plan_input& input);
     result<void> write_event(const plan_input& input, row_cells row, topic_record& into);
@@ -69,6 +70,7 @@ class statement_plan {
     bool is_log_ = false;          // it reads _op or _before: each change is a row
     std::optional<int> clock_at_;  // of now() in WHERE, until the warning about it
     bool reads_clock_ = false;     // so an old row may have passed WHERE, although it fails now
+    bool target_reads_clock_ = false;
     bool copies_value_ = false;
     // The types header of a row, by its role; empty: none.
     std::string result_types_;

@@ -306,6 +306,8 @@ std::vector<std::string> time_travel::notices() const {
         out.push_back(
             fmt::format("{} has no cuts in {}, so it is read up to its first record after {}", each,
                         cuts::history_topic, time_text(wanted_.time_us)));
+        if (std::ranges::binary_search(tables_, each))
+            out.back() += ", and may include rows that TRUNCATE has removed";
     }
     for (const auto& [name, each] : found_.topics) {
         // The clock and edits change a view without a cut of its source, unless it is paused.

@@ -31,6 +31,8 @@ lines as_events(const std::string& value) {
 TEST(changes, warn_that_rows_do_not_follow_the_clock) {
     EXPECT_THAT(as_rows(event('c', "", "1"), "SELECT id FROM t WHERE to_timestamp(v) < now()"),
                 testing::Contains(HasSubstr("set stateful = true")));
+    EXPECT_THAT(as_rows(event('c', "", "1"), "SELECT id, id || ':' || now() AS _key FROM t"),
+                testing::Contains(HasSubstr("_key or _topic is computed from the clock")));
 }
 
 TEST(changes, remove_a_row_that_may_have_been_in_the_view) {
