@@ -7,6 +7,7 @@
 #include "base/text/utf8.hpp"
 #include "connect/converters/avro_input.hpp"
 #include "connect/converters/default_text.hpp"
+#include "connect/converters/json_nulls.hpp"
 #include "connect/converters/json_tree.hpp"
 #include "connect/converters/json_values.hpp"
 
@@ -183,6 +184,7 @@ const decoded_record& value_decoder::take_value(data::arena& memory) {
     if (value.kind == WEIR_MAP) {
         take_object(value, header, memory);
         if (out_.has_types_header) {
+            mark_json_nulls(out_, value);
             clear_fill_values(memory);
         } else if (typed != nullptr && out_.row != nullptr) {
             out_.schema = types_of(*typed->schema);

@@ -210,6 +210,15 @@ def views_are_tables(lake):
         lake.shows("default.shop_days", lake.source(days))
 
 
+@full_scenario
+def json_null_of_a_view(lake):
+    lake.source("""create table t (id int primary key, doc jsonb);
+        insert into t values (1, '{"a": null}'), (2, '{}')""")
+    lake.capture(more=component("transform", "a", {
+        "sql": """select id, doc->'a' as a from "shop.public.t" """, "to": "shop.a"}, None))
+    lake.shows("default.shop_a", [(1, "null"), (2, None)])
+
+
 @scenario
 def logs_are_appended(lake):
     lake.use_bucket()

@@ -38,6 +38,23 @@ def null_and_empty_keys(views):
     copied(views, "delete from items where kind is null", "delete from items")
 
 
+@scenario
+def json_null_differs_from_null(views):
+    views.source("""create table docs(id int primary key, doc jsonb); insert into docs values
+        (1, '{"a": null, "b": "null \\" null "}'), (2, '{"b": [null]}'), (3, 'null'), (4, null)""")
+    members = "select id, doc->'b' as b, doc->'a' as a, doc from docs"
+    views.add("stateless", "_key", members)
+    views.add("events", "_key", members, format="debezium")
+    views.add("members", "id", members, stateful=True)
+    for each in list(views.views):
+        views.source(f"create view {each} as {members}")
+        views.add(f"of_{each}", "id", f"select id, jsonb_typeof(a) as kind, a, doc from {each}",
+                  stateful=True)
+    start(views)
+    del views.views["events"]  # its copy has the name of the captured table
+    copied(views, "select", "update docs set doc = (select doc from docs d where id = 5 - docs.id)")
+
+
 @full_scenario
 def views_of_the_shop(views):
     shop = Shop(views)

@@ -6,6 +6,7 @@
 
 #include "base/text/avro_name.hpp"
 #include "connect/data/decimal.hpp"
+#include "connect/data/json_null.hpp"
 #include "transforms/sql/functions/to_json.hpp"
 #include "transforms/sql/values/decimal.hpp"
 #include "transforms/sql/values/moment.hpp"
@@ -175,7 +176,7 @@ bool connect_row::convert_item(sql::call_context& in, const column& how, const s
 
 bool connect_row::convert_cell(sql::call_context& in, const column& how, const json& cell,
                                data::value& into) const {
-    if (data::is_null(cell)) return true;
+    if (data::is_sql_null(cell)) return true;
     const bool is_array = how.decoder.result().is_array;
     // The placeholder of an unchanged TOAST value is not a value of the column's type.
     const bool is_unchanged = (how.kind == WEIR_STRING || how.kind == WEIR_BYTES) &&

@@ -7,6 +7,7 @@
 #include <map>
 
 #include "base/text/numbers.hpp"
+#include "connect/data/json_null.hpp"
 #include "transforms/sql/functions/to_json.hpp"
 #include "transforms/sql/values/moment.hpp"
 #include "transforms/streams/avro_columns.hpp"
@@ -90,6 +91,9 @@ result<projection> projection::bind(const sql::select_statement& statement, sql:
                       "AS _value sets the whole value; remove the other columns");
     if (!out.has_raw_value() && out.columns_.empty())
         return refuse(statement.at, "the statement selects no value: add columns or *");
+    out.marks_json_null_ = std::ranges::any_of(
+        out.declared_columns(),
+        [](const data::typed_column& each) { return each.type.is == data::encoding::json; });
     out.reads_headers_ = names.state.row.uses("_headers");
     return out;
 }
@@ -198,6 +202,9 @@ result<json> projection::json_of(sql::row_expression& of, row_cells row,
                                  const sql::evaluation& in) {
     const auto value = of.run(row, in);
     if (!value) return std::unexpected(value.error());
+    if (of.is == sql::type{type_id::jsonb} && !value->is_null && !value->is_unchanged() &&
+        data::is_null(*value->json))
+        return data::make_json_null();
     if (!value->is_unchanged()) return json_of_value(*value, of, in.memory);
     if (std::ranges::count(passed_on_, value->unchanged) == 0) {
         passed_on_.push_back(value->unchanged);
@@ -342,6 +349,8 @@ result<json> projection::object(row_cells row, const sql::evaluation& in, bool e
         if (each.is_string && cell.kind != WEIR_NULL)
             cell = data::make_string(*text_of(cell, in.memory));
         if (!each.is_all) {
+            if (marks_json_null_ && !each.is_string && data::is_json_null(cell))
+                cell = data::make_text(WEIR_JSON, data::json_null_text);
             members_.push_back({data::make_string(each.name), cell, members_.size(), true});
             continue;
         }

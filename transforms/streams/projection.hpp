@@ -52,6 +52,9 @@ class projection {
     }
     // The types of the members of the value; empty if they vary, or if JSON alone preserves them.
     data::typed_columns declared_columns() const;
+    // Whether a jsonb column may be written as data::json_null_text.
+    bool marks_json_null() const { return marks_json_null_; }
+    void leave_json_null_unmarked() { marks_json_null_ = false; }
     // Whether the topic or the key is computed from a column that is null in this row.
     bool target_reads_null(row_cells row) const;
 
@@ -86,6 +89,7 @@ class projection {
     bool is_tolerant_ = false;
     bool has_warned_of_time_ = false;
     bool reads_headers_ = false;
+    bool marks_json_null_ = false;
     std::vector<const sql::unchanged_value*> passed_on_;  // those that have had their warning
     bool has_warned_of_bytes_ = false;
     // Reused from row to row.

@@ -34,8 +34,12 @@ bool has_irreplaceable_events(const view_state& state, const plan& of) {
 
 std::string layout_of(const view_state& state, const plan& of) {
     auto out = layout_text(of);
-    for (const auto& each : of.results)
+    for (const auto& each : of.results) {
         out += each.key_prefix;
+        const bool stores_values = each.key_may_repeat && each.kind != data::result_kind::stream;
+        if (stores_values && each.projection && each.projection->marks_json_null())
+            out += "json null;";
+    }
     for (std::size_t index = 0; index < of.inputs.size(); ++index) {
         for (const auto& each : of.inputs[index].columns) {
             const auto& history = state.inputs[index].tracker.history;
@@ -101,9 +105,9 @@ result<std::unique_ptr<plan>> choose_plan(const view_definition& definition,
         (state.built_layout == layout_of(state, **out) || !has_irreplaceable_events(state, **out)))
         return out;
     auto options = definition.options;
-    options.expands_early = true;
+    options.keeps_released_plan = true;
     auto early = make_plan(definition.statements, options, shapes_of(state));
-    const bool is_running = running != nullptr && running->options.expands_early;
+    const bool is_running = running != nullptr && running->options.keeps_released_plan;
     if (early && (is_running || state.built_layout == layout_of(state, **early))) return early;
     return out;
 }

@@ -47,7 +47,7 @@ value_fit shredder::append(const column_plan& plan, const weir_value& value, col
     }
     // Most columns are flat.
     auto& leaf = into.leaves[plan.first_leaf];
-    const bool is_null = value.kind == WEIR_NULL;
+    const bool is_null = is_null_in(*plan.to, value);
     const auto fit =
         is_null ? value_fit::exact : converter_.append(value, plan.from, *plan.to, leaf.values);
     leaf.levels += static_cast<char>(!is_null && fit != value_fit::absent);

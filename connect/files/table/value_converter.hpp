@@ -4,6 +4,7 @@
 
 #include <optional>
 
+#include "connect/data/json_null.hpp"
 #include "connect/files/table/typed_field.hpp"
 
 namespace weir::connect::files {
@@ -14,6 +15,12 @@ enum class value_fit : std::uint8_t {
     absent,   // the nearest value is null; nothing was appended
     invalid,  // nothing was appended
 };
+
+// JSON's null is a value in a column that can hold its text.
+inline bool is_null_in(const column& to, const weir_value& value) {
+    const bool holds_text = to.kind == column_kind::string || to.kind == column_kind::json;
+    return data::is_null(value) && !(holds_text && data::is_json_null(value));
+}
 
 class value_converter {
   public:

@@ -25,7 +25,7 @@ std::vector<std::optional<std::string>> element_texts(const column& list, std::s
 value_fit cell_maker::make(const column_plan& plan, const weir_value& value, data::arena& memory,
                            sink_cell& out) {
     out = null_cell;
-    if (data::is_null(value)) return value_fit::exact;
+    if (is_null_in(*plan.to, value)) return value_fit::exact;
     if (plan.children.empty()) {
         flat_.clear();
         const auto fit = converter_.append(value, plan.from, *plan.to, flat_);

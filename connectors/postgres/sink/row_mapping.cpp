@@ -7,6 +7,7 @@
 #include "base/text/ascii.hpp"
 #include "base/text/equal.hpp"
 #include "base/text/utf8.hpp"
+#include "connect/data/json_null.hpp"
 
 namespace weir::connectors::postgres {
 
@@ -82,7 +83,7 @@ row_mapping::mapped<sink_row> row_mapping::key_of(const weir_record& record, con
 void row_mapping::set(std::span<sink_cell> row, const member& to, const weir_value& value,
                       const tools& with) {
     const auto& column = table_->columns[to.column];
-    if (data::is_null(value)) {
+    if (is_json_family(column.family) ? data::is_sql_null(value) : data::is_null(value)) {
         row[to.column] = {.is = cell_state::null};
     } else if (const auto text = with.values.text_of(value, to.from, column)) {
         row[to.column] = sink_cell::of(*text);

@@ -25,9 +25,6 @@ constexpr std::int64_t endless_timestamp = 9'223'372'036'825'200'000;
 bool is_one_of(encoding is, std::string_view letters) {
     return letters.contains(static_cast<char>(is));
 }
-bool is_json_family(type_family family) {
-    return family == type_family::json || family == type_family::jsonb;
-}
 bool is_time_family(type_family family) {
     return family >= type_family::date && family <= type_family::interval;
 }

@@ -15,6 +15,10 @@ struct value_source {
     bool is_exact = false;  // a string is Postgres's text
 };
 
+inline bool is_json_family(type_family family) {
+    return family == type_family::json || family == type_family::jsonb;
+}
+
 // The encoding that Debezium gives a column of this type. Unless `assumes_defaults`, only encodings
 // that do not depend on its options or on the source column's modifier.
 value_source debezium_encoding(const target_column& column, bool assumes_defaults);

@@ -1,4 +1,5 @@
 #include "transforms/sql/records/record_row.hpp"
+#include "connect/data/json_null.hpp"
 #include "connect/data/key_headers.hpp"
 #include "transforms/sql/functions/to_json.hpp"
 
@@ -173,7 +174,7 @@ void record_row::sample(const decoded_record& from) {
     if (of.is_omitted && object != nullptr && object == from.row)
         of.found = kept_json(data::make_string(memory.copy(placeholder_.text())), memory);
     of.was_there = of.was_there || of.found != nullptr;
-    if (of.found == nullptr || of.found->kind == WEIR_NULL) {
+    if (of.found == nullptr || data::is_sql_null(*of.found)) {
         // A line of a text log may happen to be JSON.
         const bool is_line = of.found == nullptr && reads_only_message_ && from.change.empty() &&
                              from.row != nullptr;

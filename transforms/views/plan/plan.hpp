@@ -112,9 +112,10 @@ struct scan_plan {
 struct expand_plan {
     std::unique_ptr<sql::row_steps> loops = {};
     slot ordinality = no_slot;
-    bool is_one_row = false;     // an aggregate without GROUP BY
-    slot key = no_slot;          // tells the rows apart in place of `ordinality`, but may repeat
-    bool needs_one_row = false;  // with `expands_early`: any other number gives a wrong result
+    bool is_one_row = false;  // an aggregate without GROUP BY
+    slot key = no_slot;       // tells the rows apart in place of `ordinality`, but may repeat
+    bool needs_one_row =
+        false;  // with `keeps_released_plan`: any other number gives a wrong result
 };
 
 struct former_gap {
@@ -341,8 +342,9 @@ struct plan_options {
     bool is_query = false;
     assumption empty_input = assumption::stream_if_timed;
     std::optional<std::size_t> cache_bytes = {};  // of each operator, instead of its share
-    // Expands a function in the select list right after WHERE, as release 96351ac did.
-    bool expands_early = false;
+    // Plans as release 96351ac did: a function in the select list is expanded right after WHERE,
+    // and a stored result does not mark JSON's null.
+    bool keeps_released_plan = false;
     // Removing duplicates before a window leaves a stream. Only SQL that needs it gets it.
     bool keeps_first_events = false;
 };

@@ -163,6 +163,8 @@ class result_planner {
         auto& node =
             all_.add_above(rows_.root, plan_kind::aggregate, part == nullptr ? at_ : part->at);
         node.requires_unique = true;
+        // A removal must repeat the stored value, which release 96351ac has not marked.
+        if (all_.options.keeps_released_plan) out_.projection->leave_json_null_unmarked();
         node.group = {encoded_.key};
         node.yields.keys = {node.group};
         out_.removes_by_key = false;

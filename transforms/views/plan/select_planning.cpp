@@ -39,7 +39,7 @@ class select_planner {
     result<planned_select> run(select_use use) {
         out_.outer.push_back(tree_.outer);
         auto done = select_.branches.empty() ? plan_source(use) : plan_union();
-        if (done && all_.options.expands_early) done = plan_sets_early();
+        if (done && all_.options.keeps_released_plan) done = plan_sets_early();
         if (done) done = expand_stars();
         if (done) done = plan_clauses(place_of_sets(select_, tree_.names));
         if (!done) return std::unexpected(done.error());

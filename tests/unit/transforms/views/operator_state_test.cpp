@@ -209,5 +209,36 @@ TEST(operator_state, distinct_on_over_expired_events_continues_while_each_has_on
     EXPECT_THAT(view.step(), ElementsAre("{'id':1} -", HasSubstr("'c'"), HasSubstr("'d'")));
 }
 
+// That release has stored results with JSON's null as NULL, and has a layout without this word.
+void restart_without_json_nulls(view_rig& view, const data::stream_definition& definition) {
+    const std::string description(*view.committed.get(data::summary_keys[0]));
+    std::string former(sql_part(view.committed));
+    bool is_damaged = false;
+    value_reader rest(std::string_view(description).substr(former.size()), is_damaged);
+    std::string layout(rest.bytes());
+    const std::string_view word = "json null;";
+    append_bytes(layout.erase(layout.find(word), word.size()), former);
+    view.committed.put(data::summary_keys[0], former.append(rest.rest()));
+    view.rebuilds = 0;
+    view.restart(definition);
+}
+
+TEST(operator_state, results_with_a_computed_key_mark_json_null_only_after_a_rebuild) {
+    const data::stream_definition definition{
+        .sql =
+            "SELECT left(k, 1) AS _key, count(*) AS n, "
+            "CASE WHEN count(*) > 1 THEN 'null'::jsonb END AS j FROM e GROUP BY k"};
+    for (const bool has_expired : {false, true}) {
+        view_rig view(definition);
+        view.put("e", "", "{'k':'a'}");
+        view.first_offset = has_expired ? 1 : 0;
+        restart_without_json_nulls(view, definition);
+        const std::string null = has_expired ? "null" : "null ";
+        EXPECT_THAT(view.put("e", "", "{'k':'a'}"), ElementsAre("a {'n':2,'j':" + null + "}"));
+        EXPECT_THAT(view.put("e", "", "{'k':'a'}"), ElementsAre("a {'n':3,'j':" + null + "}"));
+        EXPECT_EQ(view.rebuilds, has_expired ? 0 : 1);
+    }
+}
+
 }  // namespace
 }  // namespace weir::transforms::views

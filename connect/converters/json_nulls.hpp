@@ -1,0 +1,11 @@
+// json_nulls: finds the jsonb columns of a record that hold JSON's null. Pure.
+#pragma once
+
+#include "connect/converters/decoded_record.hpp"
+
+namespace weir::connect::converters {
+
+// Marks them in the rows of `record`. `tree` was parsed from its value, and the caller owns it.
+void mark_json_nulls(const decoded_record& record, const data::value& tree);
+
+}  // namespace weir::connect::converters
