@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "connect/converters/event_copies.hpp"
 #include "connect/data/number_text.hpp"
 #include "connect/data/row_form.hpp"
 
@@ -42,18 +43,22 @@ const data::typed_column* origin_of(std::string_view name, const data::typed_col
     return former != nullptr ? former : find(name);
 }
 
-// Transforms read JSON's fractions as doubles. Decimals that they left alone get their digits back.
-const data::value* with_original_digits(const decoded_record& original, const data::value& row,
+// Transforms read JSON's fractions as doubles, and a jsonb null as NULL. The decimals and nulls
+// that they left alone get their original values back.
+const data::value* with_original_values(const decoded_record& original, const data::value& row,
                                         const field_renames& renames, data::arena& memory) {
     const auto members = memory.take_array<data::value>(data::items(row).size());
     std::ranges::copy(data::items(row), members.begin());
     for (std::size_t index = 0; index < members.size(); index += 2) {
         auto& after = members[index + 1];
-        if (after.kind != WEIR_JSON && after.kind != WEIR_ARRAY) continue;
+        if (after.kind != WEIR_JSON && after.kind != WEIR_ARRAY && !data::is_null(after)) continue;
         const auto* column =
             origin_of(data::text(members[index]), original.schema->columns, renames);
-        if (column == nullptr || (column->type.is != data::encoding::decimal &&
-                                  column->type.is != data::encoding::decimal_number))
+        if (column == nullptr) continue;
+        const auto is = column->type.is;
+        if (data::is_null(after)
+                ? is != data::encoding::json
+                : is != data::encoding::decimal && is != data::encoding::decimal_number)
             continue;
         const auto* before = data::find_field(*original.row, column->name);
         if (before != nullptr && is_same_as_double(*before, after)) after = *before;
@@ -85,7 +90,7 @@ void rename_details(data::row_types& types, const field_renames& renames) {
 
 // A member keeps its type if its value is the same. Transforms may write a float differently.
 data::row_types surviving_types(const decoded_record& original, const data::value& row,
-                                const field_renames& renames) {
+                                const field_renames& renames, bool has_event_copies) {
     data::row_types out = *original.schema;
     out.columns.clear();
     const auto members = data::items(row);
@@ -93,8 +98,14 @@ data::row_types surviving_types(const decoded_record& original, const data::valu
         auto& column = out.columns.emplace_back(std::string(data::text(members[index])));
         const auto* known = origin_of(column.name, original.schema->columns, renames);
         const auto* before = known ? data::find_field(*original.row, known->name) : nullptr;
-        if (before == nullptr) continue;
         const auto& after = members[index + 1];
+        if (known == nullptr && has_event_copies)
+            column.type.is = envelope_encoding(column.name, after);
+        if (before == nullptr) continue;
+        const auto* old = has_event_copies && original.before != nullptr
+                              ? data::find_field(*original.before, known->name)
+                              : nullptr;
+        if (old != nullptr && data::equal(*old, after)) before = old;
         const bool is_plain =
             std::string_view("bhilfgsDM").contains(static_cast<char>(known->type.is));
         if (data::equal(*before, after) || (is_plain && before->kind == after.kind))
@@ -151,11 +162,14 @@ data::value row_converter::convert(const data::topic_record& record,
     const bool has_own_schema = decoded.schema && !decoded.schema->text.empty();
     if (has_own_schema || !original.schema || original.row == nullptr || decoded.row == nullptr)
         return form_of(decoded, memory);
-    const auto renames = applied_renames(renames_, *decoded.row);
-    decoded.row = with_original_digits(original, *decoded.row, renames, memory);
+    auto renames = applied_renames(renames_, *decoded.row);
+    const bool has_event_copies = types_event_copies_ && original.event != nullptr;
+    if (has_event_copies) add_column_copies(original.schema->columns, *decoded.row, renames);
+    decoded.row = with_original_values(original, *decoded.row, renames, memory);
     auto types = *original.schema;
     types.declared = nullptr;  // a step may have changed a nested value
-    static_cast<data::row_types&>(types) = surviving_types(original, *decoded.row, renames);
+    static_cast<data::row_types&>(types) =
+        surviving_types(original, *decoded.row, renames, has_event_copies);
     if (!transformed_schema_ || static_cast<const data::row_types&>(types) != *transformed_schema_)
         transformed_schema_ = std::make_shared<row_schema>(std::move(types));
     original_types_.reset();

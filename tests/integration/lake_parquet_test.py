@@ -227,6 +227,34 @@ def unwrapped_rows_and_their_deletes(files):
 
 
 @scenario
+def members_that_steps_copy_keep_their_types(files):
+    # In base64, this amount is 1234.
+    files.source("""create table t(id int primary key, amount numeric(10,2), _day date);
+        alter table t replica identity full; insert into t values (1, -26588.24, '2026-03-04')""")
+
+    def sink(name, *steps, **options):
+        path = f"{{directory}}/out/{name}/{{partition}}-{{offset}}.parquet"
+        return files.files({"path": path, "smt": list(steps), **options}, "shop.public.t").replace(
+            "sink.lake", "sink." + name)
+    unwrap = {"type": "ExtractNewRecordState", "add.fields": "op,source.ts_ms,lsn,txId"}
+    flatten = {"type": "Flatten$Value", "delimiter": "_"}
+    files.capture(sink={"smt": [unwrap]}, more="".join((
+        sink("flat", flatten), sink("listed", flatten, schema='after_amount text, _op text'),
+        sink("cast", unwrap, {"type": "Cast$Value", "spec": "id:string"}, schema="id text"))))
+    row = files.rows("shop.public.t", 1)[0]
+    assert [type(row[each]) for each in ("__lsn", "__source_ts_ms", "__txId")] == [int] * 3, row
+    assert files.rows("listed", 1)[0]["after_amount"] == "-26588.24"
+    files.source("update t set amount = 1")
+    row = files.rows("flat", 2)[1]
+    assert (row["before_amount"], row["after_amount"]) == (decimal.Decimal("-26588.24"), 1), row
+    assert row["after__day"] == datetime.date(2026, 3, 4) and row["source_lsn"] > 0, row
+    files.rows("cast", 2)
+    log = files.weir.log()
+    assert "cannot give a column the requested type" in log and '"id" has no known type' in log
+    assert '"__op" has no known type' not in log
+
+
+@scenario
 def masked_key_column_stays_out_of_deletes(files):
     files.source("create table u(email text primary key, id int); insert into u values ('b@x', 1)")
     steps = [{"type": "ExtractNewRecordState", "delete.tombstone.handling.mode": "tombstone"},

@@ -62,6 +62,7 @@ struct record_table::record_shape {
     bool has_placeholder = false;  // in place of an unchanged TOAST value
     bool is_deletable = false;     // by a tombstone, which readers must be able to match with it
     bool may_lack_key = false;     // without a row: the files of its topic may have no _key
+    bool is_captured = false;      // so a member without a type has lost it in a step
 
     auto operator<=>(const record_shape&) const = default;
     bool has_row() const { return kind < record_kind::rowless; }
@@ -127,6 +128,7 @@ record_table::topic_state& record_table::state_of(const weir_record& record) {
 record_table::record_shape record_table::shape_of(const weir_record& record) {
     const data::row_form form(record.value);
     record_shape out = {form.row().schema, kind_of(form)};
+    out.is_captured = form.is_captured();
     if (!out.has_row()) out.schema = state_of(record).latest_schema;
     out.may_lack_key = !out.has_row() && !options_.fields.empty() && !form.is_of_view();
     out.is_deletable = out.kind == record_kind::row && options_.writes_tombstones &&
@@ -409,8 +411,7 @@ void record_table::plan_columns(const record_shape& shape, const file_columns& c
         value_source source;
         const auto member = std::ranges::find(row.children, to.name, &value_source::name);
         if (from == origin::member && member != row.children.end()) source = *member;
-        // ExtractNewRecordState adds texts such as __deleted.
-        const bool needs_no_type = options_.schema || to.name.starts_with("__");
+        const bool needs_no_type = options_.schema && !shape.is_captured;
         if (!source.doubt.empty() && !(needs_no_type && source.is == data::encoding::untyped))
             warn("doubt " + to.name,
                  "column " + base::json::quoted(to.name) + " " + std::string(source.doubt));

@@ -87,6 +87,7 @@ class record_decoder {
     void inspect_value(weir_value& value);
     std::string why_undecoded(const weir_value& value) const;
     void warn_if_avro(const weir_value& value);
+    void warn_of_casts(std::string_view topic);
 
     const task_setup& setup_;
     data::schema_store schemas_;
@@ -95,6 +96,7 @@ class record_decoder {
     part key_;
     part value_;
     bool announces_reloads_ = false;
+    bool warns_of_casts_ = false;
     bool has_transformed_change_ = false;
     core::record_kind original_kind_ = core::record_kind::other;
     weir_value original_ = data::make_null();

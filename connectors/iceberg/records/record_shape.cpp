@@ -79,6 +79,7 @@ record_shape::traits traits_of(const weir_record& record, const sink_options& op
                              .keys = options.keys,
                              .is_event = value.is_event(),
                              .is_of_view = value.is_of_view(),
+                             .is_captured = value.is_captured(),
                              .is_removal = value.op() == 'd' || value.is_absent(),
                              .is_text = value.is_text()};
     const bool is_change =

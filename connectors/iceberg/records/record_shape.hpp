@@ -14,6 +14,7 @@ struct record_shape {
         key_mode keys = key_mode::none;  // never `automatic`; `none` also if the record has no key
         bool is_event = false;
         bool is_of_view = false;
+        bool is_captured = false;
         bool is_removal = false;  // a delete or a tombstone
         bool is_text = false;
         bool has_text_key = false;

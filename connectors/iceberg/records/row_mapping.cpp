@@ -95,7 +95,7 @@ void row_mapping::plan_columns(const value_source& row, std::string_view topic) 
                                    " is no longer written, but older rows keep their values; drop "
                                    "it, or run weir reset");
         if (member != nullptr && made.is_written && !member->doubt.empty() &&
-            !each.name.starts_with("__") && !options.columns.schema)
+            (!options.columns.schema || shape_.is.is_captured))
             context_.warn_once("doubt " + table_text_ + each.name,
                                "table " + table_text_ + ": column " +
                                    base::json::quoted(each.name) + " " +

@@ -1,0 +1,63 @@
+#include "connect/converters/event_copies.hpp"
+
+#include <algorithm>
+
+namespace weir::connect::converters {
+namespace {
+
+constexpr std::string_view delimiters = "_.-:/";
+constexpr std::string_view integer_members[] = {
+    "ts_ms", "ts_us", "ts_ns", "lsn", "txId", "xmin", "total_order", "data_collection_order"};
+constexpr std::string_view text_members[] = {"op", "deleted",  "version",  "connector", "name",
+                                             "db", "snapshot", "sequence", "schema",    "table"};
+
+std::string_view without_delimiters(std::string_view name) {
+    return name.substr(std::min(name.find_first_not_of(delimiters), name.size()));
+}
+
+// What follows the struct's name, with its delimiter; empty if `name` does not begin so.
+std::string_view below(std::string_view parent, std::string_view name) {
+    if (!name.starts_with(parent)) return {};
+    name.remove_prefix(parent.size());
+    return !name.empty() && delimiters.contains(name.front()) ? name : "";
+}
+
+}  // namespace
+
+void add_column_copies(const data::typed_columns& columns, const data::value& row,
+                       field_renames& into) {
+    const auto is_column = [&](std::string_view name) {
+        return std::ranges::find(columns, name, &data::typed_column::name) != columns.end();
+    };
+    const auto members = data::items(row);
+    for (std::size_t index = 0; index < members.size(); index += 2) {
+        const auto name = data::text(members[index]);
+        const auto renamed = into.find(name);
+        const std::string copy(renamed == into.end() ? name : renamed->second);
+        auto rest = below("after", without_delimiters(copy));
+        if (rest.empty()) rest = below("before", without_delimiters(copy));
+        if (rest.empty() || is_column(copy)) continue;
+        // The column's name may begin with the character of the delimiter.
+        while (!rest.empty() && delimiters.contains(rest.front())) {
+            rest.remove_prefix(1);
+            if (!is_column(rest)) continue;
+            into[std::string(name)] = rest;
+            break;
+        }
+    }
+}
+
+data::encoding envelope_encoding(std::string_view name, const data::value& value) {
+    name = without_delimiters(name);
+    for (const auto* parent : {"source", "transaction"}) {
+        if (const auto rest = below(parent, name); !rest.empty()) name = without_delimiters(rest);
+    }
+    const bool is_null = data::is_null(value);
+    if (std::ranges::count(integer_members, name) > 0 && (is_null || value.kind == WEIR_JSON))
+        return data::encoding::int64;
+    if (std::ranges::count(text_members, name) > 0 && (is_null || value.kind == WEIR_STRING))
+        return data::encoding::text;
+    return data::encoding::untyped;
+}
+
+}  // namespace weir::connect::converters
