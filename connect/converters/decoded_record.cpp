@@ -328,10 +328,11 @@ const data::value* value_decoder::key_columns(const data::topic_record& record,
     if (!record.key || !record.key->starts_with('{')) return nullptr;
     const auto key = reader_.read(*record.key, memory, json_numbers::raw);
     if (!key) return nullptr;
-    if (!has_envelope(*key)) return kept_json(*key, memory);
-    // A view writes no envelope without a schema, so these are its columns.
     const auto role = data::role_in(types_header_of(record));
     const bool is_of_view = role && data::is_view_role(*role);
+    if (is_of_view) mark_json_nulls_of_key(*record.key, *key);
+    if (!has_envelope(*key)) return kept_json(*key, memory);
+    // A view writes no envelope without a schema, so these are its columns.
     if (is_of_view && data::is_null(*data::find_field(*key, "schema")))
         return kept_json(*key, memory);
     return member_of_kind(*key, "payload", WEIR_MAP);

@@ -1,6 +1,7 @@
 #include "connect/converters/json_nulls.hpp"
 
 #include <algorithm>
+#include <functional>
 
 #include "connect/data/json_null.hpp"
 
@@ -11,31 +12,31 @@ bool is_json(const data::typed_column& of) {
     return of.type.is == data::encoding::json;
 }
 
+bool is_same(const data::value& object, const data::value* other) {
+    return other != nullptr && other->of.items == object.of.items;
+}
+
 // The tree has no positions, but its nulls are in the order of the text.
 class null_marker {
   public:
-    explicit null_marker(const decoded_record& record)
-        : record_(record), text_(*record.record->value) {}
+    // Whether the member of the object with this index is a jsonb column.
+    using column_test = std::function<bool(const data::value&, std::size_t)>;
+
+    null_marker(std::string_view text, column_test is_jsonb)
+        : text_(text), is_jsonb_(std::move(is_jsonb)) {}
 
     void visit(const data::value& parent) {
         const auto items = data::items(parent);
-        const auto& columns = record_.schema->columns;
-        const bool is_row = parent.count == columns.size() &&
-                            (is_same(parent, record_.row) || is_same(parent, record_.before));
         for (std::size_t index = 0; index < items.size(); ++index) {
             const auto& each = items[index];
             if (each.kind == WEIR_MAP || each.kind == WEIR_ARRAY) visit(each);
             if (!data::is_null(each) || !take_null().starts_with(data::json_null_text)) continue;
-            if (is_row && is_json(columns[index / 2]))
+            if (is_jsonb_(parent, index / 2))
                 const_cast<data::value&>(each) = data::make_json_null();
         }
     }
 
   private:
-    static bool is_same(const data::value& object, const data::value* row) {
-        return row != nullptr && row->of.items == object.of.items;
-    }
-
     // Returns the text from the next null on. No other token has an n outside a string.
     std::string_view take_null() {
         for (bool is_in_string = false; at_ < text_.size(); ++at_) {
@@ -46,8 +47,8 @@ class null_marker {
         return {};
     }
 
-    const decoded_record& record_;
     std::string_view text_;
+    column_test is_jsonb_;
     std::size_t at_ = 0;
 };
 
@@ -56,9 +57,20 @@ class null_marker {
 void mark_json_nulls(const decoded_record& record, const data::value& tree) {
     // With a Connect schema, jsonb is a string.
     if (record.typed_value != nullptr || !record.schema->text.empty()) return;
-    if (std::ranges::any_of(record.schema->columns, is_json) &&
-        record.record->value->contains(data::json_null_text))
-        null_marker(record).visit(tree);
+    const auto& columns = record.schema->columns;
+    const auto text = *record.record->value;
+    if (std::ranges::none_of(columns, is_json) || !text.contains(data::json_null_text)) return;
+    null_marker(text, [&](const data::value& object, std::size_t index) {
+        const bool is_row = is_same(object, record.row) || is_same(object, record.before);
+        return is_row && object.count == columns.size() && is_json(columns[index]);
+    }).visit(tree);
+}
+
+void mark_json_nulls_of_key(std::string_view text, const data::value& key) {
+    if (key.kind != WEIR_MAP || !text.contains(data::json_null_text)) return;
+    null_marker(text, [&](const data::value& object, std::size_t) {
+        return is_same(object, &key);
+    }).visit(key);
 }
 
 }  // namespace weir::connect::converters

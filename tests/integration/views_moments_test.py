@@ -166,8 +166,9 @@ def reset_that_deletes_rows(views):
     views.until(lambda: seen.update(views.target(counts)) or (0, 0) in seen, "the copy advances")
     assert seen <= {(50, 50), (0, 0)}, seen
     cuts = [parse(each.value()) for each in read_to_end(views.weir.address, "weir-cuts", 1)]
-    # One precedes the deletions, and one the next run.
-    assert sum("partial" in each and not each["ends"] for each in cuts) == 2, cuts
+    # One precedes the deletions, and one the next run. A commit within a step has a moment.
+    marks = [each for each in cuts if "partial" in each and "moment" not in each]
+    assert [each["ends"] for each in marks] == [{}, {}], cuts
 
 
 @full_scenario

@@ -50,9 +50,15 @@ def json_null_differs_from_null(views):
         views.source(f"create view {each} as {members}")
         views.add(f"of_{each}", "id", f"select id, jsonb_typeof(a) as kind, a, doc from {each}",
                   stateful=True)
+    groups = "select doc->'a' as a, count(*) as n from docs group by 1"
+    views.source(f"create view groups as {groups}")
+    views.add("groups", "_key", groups)
+    views.add("kinds", "_key", "select jsonb_typeof(a) as kind, sum(n) as n from groups group by 1")
+    views.add("passed", "_key", "select a, n from groups")
     start(views)
     del views.views["events"]  # its copy has the name of the captured table
-    copied(views, "select", "update docs set doc = (select doc from docs d where id = 5 - docs.id)")
+    copied(views, "select", "update docs set doc = (select doc from docs d where id = 5 - docs.id)",
+           "delete from docs where id = 4", """update docs set doc = '{"a": null}' """)
 
 
 @full_scenario

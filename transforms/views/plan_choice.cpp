@@ -37,7 +37,8 @@ std::string layout_of(const view_state& state, const plan& of) {
     for (const auto& each : of.results) {
         out += each.key_prefix;
         const bool stores_values = each.key_may_repeat && each.kind != data::result_kind::stream;
-        if (stores_values && each.projection && each.projection->marks_json_null())
+        if (each.key_marks_json_null ||
+            (stores_values && each.projection && each.projection->marks_json_null()))
             out += "json null;";
     }
     for (std::size_t index = 0; index < of.inputs.size(); ++index) {

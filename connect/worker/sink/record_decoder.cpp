@@ -1,5 +1,8 @@
 #include "connect/worker/sink/record_decoder.hpp"
 
+#include <ranges>
+#include "connect/converters/json_nulls.hpp"
+
 #include "base/endian.hpp"
 #include "base/log.hpp"
 #include "base/text/utf8.hpp"
@@ -46,6 +49,13 @@ bool is_of_view(std::span<const data::record_header> types_headers) {
         const auto role = data::role_in(each.value.value_or(""));
         return role && data::is_view_role(*role);
     });
+}
+
+// Whether they differ at most in blanks.
+bool is_same_key(std::string_view left, std::string_view right) {
+    const auto is_token = [](char each) { return each != ' '; };
+    return left == right || std::ranges::equal(left | std::views::filter(is_token),
+                                               right | std::views::filter(is_token));
 }
 
 // A cast to text or to another number type changes no key.
@@ -171,6 +181,10 @@ void record_decoder::set_key_row(weir_value& key) {
     if (text && text->starts_with(data::generated_key_prefix))
         text.reset();  // exists only for compaction
     key = key_.rows.convert({.value = text, .headers = key_types_}, memory_);
+    // The steps write a key anew, without the mark.
+    const auto stored = base::as_text(message_->key.value_or(base::bytes_view()));
+    if (text && is_of_view(types_headers_) && is_same_key(*text, stored))
+        converters::mark_json_nulls_of_key(stored, data::row_form(key).row());
 }
 
 [[gnu::cold]] void record_decoder::warn_of_casts(std::string_view topic) {

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "connect/data/json_null.hpp"
+
 namespace weir::transforms::views {
 namespace {
 
@@ -55,6 +57,11 @@ std::optional<std::string_view> table_rows::find(const input_record& record) {
         key_ += 'j';
         append_ordered(sql::json_datum(*record.key), {{sql::type_id::dynamic}}, {}, in_.memory,
                        key_);
+        const auto pairs = data::items(*record.key);
+        for (std::size_t index = 1; index < pairs.size(); index += 2) {
+            if (data::is_json_null(pairs[index]))
+                append_number(static_cast<std::int64_t>(index / 2), key_);
+        }
     }
     const auto stored = in_.store.get(key_);
     return stored ? std::optional(in_.memory.copy(*stored)) : std::nullopt;

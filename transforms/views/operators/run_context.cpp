@@ -1,4 +1,5 @@
 #include "transforms/views/operators/run_context.hpp"
+#include "connect/data/json_null.hpp"
 #include "transforms/sql/functions/to_json.hpp"
 
 #include <algorithm>
@@ -81,7 +82,8 @@ bool run_context::is_reopened(const relation& rows) const {
     return rows.window && std::ranges::count(reopened, rows.window->definition) > 0;
 }
 
-void run_context::append_json_key(std::span<const named_slot> columns, std::string& to) {
+void run_context::append_json_key(std::span<const named_slot> columns, std::string& to,
+                                  bool marks_json_null) {
     const auto pairs = memory.take_array<sql::json>(columns.size() * 2);
     sql::call_context context{.memory = memory};
     for (std::size_t index = 0; index < columns.size(); ++index) {
@@ -92,6 +94,9 @@ void run_context::append_json_key(std::span<const named_slot> columns, std::stri
         if (row[place].is_unchanged() ||
             !sql::to_json(context, is, canonical_value(row[place], is, memory), value))
             value = data::make_null();
+        else if (marks_json_null && is == sql::type{sql::type_id::jsonb} && !row[place].is_null &&
+                 data::is_null(value))
+            value = data::make_text(WEIR_JSON, data::json_null_text);
     }
     const bool is_whole_row = columns.size() == 1 && columns.front().name == "*";
     sql::append_json(is_whole_row ? pairs[1] : data::make_map(pairs), to, sql::json_blanks::none);

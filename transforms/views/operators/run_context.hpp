@@ -35,7 +35,8 @@ struct run_context {
     const datum* first_failed(const slots& columns) const;
     bool is_reopened(const relation& rows) const;
     // A JSON object. Equal keys have equal bytes.
-    void append_json_key(std::span<const named_slot> columns, std::string& to);
+    void append_json_key(std::span<const named_slot> columns, std::string& to,
+                         bool marks_json_null = false);
 
     data::state_store& store;
     plan* running = nullptr;

@@ -251,7 +251,8 @@ struct result_plan {
     slot record_key = no_slot;                 // replaces them
     slot window_order = no_slot;               // a bound of the window that the key determines
     bool key_may_repeat = true;
-    bool removes_by_key = false;  // a removal needs no value
+    bool key_marks_json_null = false;  // as data::json_null_text, in `key_columns`
+    bool removes_by_key = false;       // a removal needs no value
     std::string insert_types = {};
     std::string update_types = {};
     std::string key_prefix = {};  // see streams/marked_key.hpp; empty unless keys are Avro

@@ -49,6 +49,8 @@ class result_planner {
         if (auto distinct = check_members(); !distinct) return distinct;
         if (auto bound = bind_projection(); !bound) return bound;
         if (auto found = choose_result_key(all_, rows_, out_, at_); !found) return found;
+        out_.key_marks_json_null =
+            !is_stream && !all_.options.keeps_released_plan && has_jsonb_key();
         if (all_.options.definition.writes_avro_keys) mark_keys();
         if (emits_once && !relation_.is_in_order) hold_until_close();
         auto& encode = all_.add_above(rows_.root, plan_kind::encode, at_);
@@ -134,6 +136,13 @@ class result_planner {
             }
         }
         return streams::avro_columns(*out_.projection, all_.state.row);
+    }
+
+    bool has_jsonb_key() const {
+        return std::ranges::any_of(out_.key_columns, [&](const named_slot& each) {
+            return each.name != "*" &&
+                   all_.places[each.place].type.is == sql::type{sql::type_id::jsonb};
+        });
     }
 
     void mark_keys() {

@@ -43,7 +43,7 @@ class encode_operator final : public row_operator {
         }
         if (output.record_key == no_slot) {
             key_.clear();
-            in_.append_json_key(output.key_columns, key_);
+            in_.append_json_key(output.key_columns, key_, output.key_marks_json_null);
             into.key = in_.memory.copy(key_);
         } else if (const auto& key = in_.row[output.record_key]; !key.is_null) {
             into.key = key.text();
