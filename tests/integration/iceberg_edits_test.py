@@ -32,6 +32,27 @@ def exclusion_with_the_name_of_the_table(lake):
 
 
 @scenario
+def column_that_is_replaced_by_a_copy(lake, is_one_transaction=True):
+    lake.source("create table t (id int primary key, d date); insert into t values (1, '2026-01-02')")
+    lake.capture({"partition_by": {"public.t": "day(d)"}})
+    lake.shows("t", lake.source("select id, d from t"))
+    steps = ["alter table t add tmp timestamp", "update t set tmp = d", "alter table t drop d",
+             "alter table t rename tmp to d", "insert into t values (2, '2026-01-03')"]
+    for each in [";".join(steps)] if is_one_transaction else steps:
+        lake.source(each)
+    lake.until(lambda: len(lake.rows("t")) == 2, "the insert")
+    table = lake.metadata("t")
+    names = {each.field_id: each.name for each in table.schema().fields}
+    assert sorted(names.values()) == ["d", "d_former_2", "id"], names
+    assert [names[each.source_id] for each in table.spec().fields] == ["d"]
+
+
+@full_scenario
+def column_that_is_replaced_in_several_transactions(lake):
+    column_that_is_replaced_by_a_copy(lake, False)
+
+
+@scenario
 def keys_that_would_be_rounded(lake):
     lake.source("""create table t (id numeric primary key, n int);
         insert into t values (0.1, 1), (9007199254740992, 2)""")

@@ -131,6 +131,8 @@ class schema_evolver {
         const bool is_added = !position || (origin_of(id).empty() && has_definition_);
         if (is_added && wanted.missing) out_.fills.push_back({made.id, {}, *wanted.missing});
         if (!wanted.origin.empty()) out_.origins[made.id] = wanted.origin;
+        // The number of a column that is gone by now may be unknown. A later definition drops it.
+        if (is_definition && !wanted.is_vague) out_.origins.try_emplace(made.id);
         if (made.id == id)
             columns_[*position] = made;
         else
@@ -227,6 +229,20 @@ std::optional<wanted_table> read_definition_event(const json& definition, const 
 evolution evolve(const table_format& format, const field_origins& origins,
                  const wanted_table& wanted, const evolution_rules& rules) {
     return schema_evolver(format, origins, wanted, rules).run();
+}
+
+bool replaces_partition_source(const table_format& former, const evolution& evolved) {
+    const auto& schema = evolved.format.schema;
+    return std::ranges::any_of(former.spec().fields, [&](const partition_field& field) {
+        const auto is_source = [&](const column_fill& each) {
+            return each.former && each.former->id == field.source_id;
+        };
+        const auto before = former.schema.position_of(field.source_id);
+        const auto now =
+            before ? schema.position_of(former.schema.columns[*before].name) : std::nullopt;
+        return std::ranges::any_of(evolved.fills, is_source) ||
+               (now && schema.columns[*now].id != field.source_id);
+    });
 }
 
 table_schema with_partition_sources(table_schema earlier, const table_format& format) {

@@ -20,7 +20,7 @@ struct stored_offset {
 // By topic and partition.
 using offset_map = std::map<std::pair<std::string, std::int32_t>, stored_offset>;
 
-// By field ID: "OID.ATTNUM" of the column in the source.
+// By field ID: "OID.ATTNUM" of the column in the source, or empty if its definition lacks that.
 using field_origins = std::map<int, std::string>;
 
 struct table_ledger {

@@ -128,12 +128,8 @@ result<> table::require(const wanted_table& wanted) {
                            base::join(evolved.steps, "; "));
     evolved.format.version = std::max(evolved.format.version, version_for(options));
     const auto* entry = options.partitioning_of(name_);
-    const auto replaces_source = [&](const column_fill& each) {
-        return each.former && std::ranges::count(format_.spec().fields, each.former->id,
-                                                 &partition_field::source_id) > 0;
-    };
     if (ledger.partition_by != (entry == nullptr ? "" : entry->second) ||
-        (entry != nullptr && std::ranges::any_of(evolved.fills, replaces_source))) {
+        (entry != nullptr && replaces_partition_source(format_, evolved))) {
         auto applied = apply_partitioning(context_, name_, evolved.format);
         if (!applied) return std::unexpected(applied.error());
         ledger.partition_by = std::move(*applied);
