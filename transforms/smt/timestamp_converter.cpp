@@ -42,6 +42,14 @@ std::int64_t times(std::int64_t number, std::int64_t by) {
                       : std::numeric_limits<std::int64_t>::max();
 }
 
+// The value of unix.precision that fits a column of Debezium; empty for any other schema.
+std::string_view declared_precision(const data::schema& of) {
+    const auto name = data::view(of.name);
+    if (!name.starts_with("io.debezium.time.")) return {};
+    if (name.contains(".Micro")) return "microseconds";
+    return name.contains(".Nano") ? "nanoseconds" : "milliseconds";
+}
+
 std::string schema_text(const data::schema& of) {
     std::string out = "Schema{";
     out += data::view(of.name);
@@ -60,7 +68,8 @@ class timestamp_converter final : public sided_step {
           format_(std::move(format)),
           precision_(precision_of(given.text_or_empty("unix.precision"))),
           to_(kind_of(given.text_or_empty("target.type"))),
-          defaults_(given.boolean(replace_null_option.name)) {}
+          defaults_(given.boolean(replace_null_option.name)),
+          wrong_unit_(from.warn) {}
 
     outcome apply(data::record& change, data::arena& memory) override {
         auto& of = operand(change);
@@ -159,8 +168,9 @@ class timestamp_converter final : public sided_step {
         for (std::size_t index = 0; index < with.field_count; ++index) {
             parts.fields.push_back(with.fields[index]);
             auto& field = parts.fields.back();
-            if (data::view(field.name) == field_)
-                field.schema = target_schema(field.schema->optional != 0);
+            if (data::view(field.name) != field_) continue;
+            check_unit(*field.schema);
+            field.schema = target_schema(field.schema->optional != 0);
         }
         parts.optional = with.optional != 0;
         if (with.initial == nullptr || with.initial->kind != WEIR_STRUCT)
@@ -171,6 +181,18 @@ class timestamp_converter final : public sided_step {
         if (!initial) return std::unexpected(initial.error());
         parts.initial = &*initial;
         return schemas_.keep(parts);
+    }
+
+    // Like Kafka's step, it then converts by unix.precision all the same.
+    void check_unit(const data::schema& of) {
+        const auto declared = declared_precision(of);
+        const auto wanted = precision_of(declared);
+        if (of.type != WEIR_INT64 || to_ == WEIR_INT64 || declared.empty() ||
+            (wanted.units == precision_.units && wanted.ms == precision_.ms))
+            return;
+        wrong_unit_.report({"field ", field_, " has ", declared,
+                            ", so the converted times are wrong; set unix.precision to ",
+                            declared});
     }
 
     const data::schema* target_schema(bool optional) {
@@ -256,6 +278,7 @@ class timestamp_converter final : public sided_step {
     precision precision_;
     weir_kind to_;
     bool defaults_;
+    step_warning wrong_unit_;
     plan_cache<const data::schema*> plans_;
 };
 

@@ -121,6 +121,21 @@ TEST(debezium, a_column_under_a_similar_name_does_not_pass_unhidden) {
     }
 }
 
+TEST(debezium, a_timestamp_that_is_converted_by_another_unit_warns) {
+    data::schema_store schemas;
+    const auto* time =
+        schemas.keep({.type = WEIR_INT64, .name = "io.debezium.time.MicroTimestamp"});
+    const auto* row = schemas.keep({.type = WEIR_STRUCT, .fields = {{data::text_of("at"), time}}});
+    const auto at = data::make_integer(WEIR_INT64, 1'772'600'767'000'000, time);
+    for (const std::string unit : {"milliseconds", "microseconds"}) {
+        json_step step({"TimestampConverter$Value",
+                        {{"field", "at"}, {"target.type", "Timestamp"}, {"unix.precision", unit}}});
+        step.record.value = data::make_struct({&at, 1}, row);
+        ASSERT_TRUE(step.chain->apply(step.record, step.memory));
+        EXPECT_EQ(step.warnings.size(), unit == "microseconds" ? 0U : 1U);
+    }
+}
+
 TEST(debezium, a_step_that_rejects_an_unwrapped_delete_names_the_remedy) {
     json_step step({"ExtractNewRecordState"});
     step.chain =
