@@ -7,9 +7,14 @@ namespace {
 
 constexpr std::string_view delimiters = "_.-:/";
 constexpr std::string_view integer_members[] = {
-    "ts_ms", "ts_us", "ts_ns", "lsn", "txId", "xmin", "total_order", "data_collection_order"};
-constexpr std::string_view text_members[] = {"op", "deleted",  "version",  "connector", "name",
-                                             "db", "snapshot", "sequence", "schema",    "table"};
+    "ts_ms",      "ts_us",       "ts_ns",
+    "lsn",        "txId",        "xmin",
+    "origin_lsn", "total_order", "data_collection_order"};
+constexpr std::string_view text_members[] = {"op",     "deleted", "version",  "connector",
+                                             "name",   "db",      "snapshot", "sequence",
+                                             "schema", "table",   "origin"};
+// Flatten keeps a struct that is null.
+constexpr std::string_view struct_members[] = {"before", "after", "transaction"};
 
 std::string_view without_delimiters(std::string_view name) {
     return name.substr(std::min(name.find_first_not_of(delimiters), name.size()));
@@ -24,26 +29,38 @@ std::string_view below(std::string_view parent, std::string_view name) {
 
 }  // namespace
 
-void add_column_copies(const data::typed_columns& columns, const data::value& row,
-                       field_renames& into) {
+void add_column_copies(const data::row_types& types, const data::value& row, field_renames& into) {
     const auto is_column = [&](std::string_view name) {
-        return std::ranges::find(columns, name, &data::typed_column::name) != columns.end();
+        return std::ranges::count(types.columns, name, &data::typed_column::name) > 0;
     };
+    std::string after_prefix;
     const auto members = data::items(row);
     for (std::size_t index = 0; index < members.size(); index += 2) {
         const auto name = data::text(members[index]);
         const auto renamed = into.find(name);
         const std::string copy(renamed == into.end() ? name : renamed->second);
         auto rest = below("after", without_delimiters(copy));
-        if (rest.empty()) rest = below("before", without_delimiters(copy));
-        if (rest.empty() || is_column(copy)) continue;
+        const bool is_after = !rest.empty();
+        if (!is_after) rest = below("before", without_delimiters(copy));
+        // A column may have such a name itself. Its copy then has the prefix twice.
+        if (rest.empty() || (is_column(copy) &&
+                             data::find_field(row, copy.substr(0, copy.size() - rest.size() + 1) +
+                                                       copy) == nullptr))
+            continue;
         // The column's name may begin with the character of the delimiter.
         while (!rest.empty() && delimiters.contains(rest.front())) {
             rest.remove_prefix(1);
             if (!is_column(rest)) continue;
             into[std::string(name)] = rest;
+            if (is_after) after_prefix = copy.substr(0, copy.size() - rest.size());
             break;
         }
+    }
+    for (const auto& column : after_prefix.empty() ? std::vector<std::string>() : types.omitted) {
+        const auto copy = after_prefix + column;
+        const auto is_of_copy = [&](const auto& each) { return each.second == copy; };
+        const auto renamed = std::ranges::find_if(into, is_of_copy);
+        into[renamed == into.end() ? copy : renamed->first] = column;
     }
 }
 
@@ -57,7 +74,8 @@ data::encoding envelope_encoding(std::string_view name, const data::value& value
         return data::encoding::int64;
     if (std::ranges::count(text_members, name) > 0 && (is_null || value.kind == WEIR_STRING))
         return data::encoding::text;
-    return data::encoding::untyped;
+    const bool is_null_struct = is_null && std::ranges::count(struct_members, name) > 0;
+    return is_null_struct ? data::encoding::text : data::encoding::untyped;
 }
 
 }  // namespace weir::connect::converters

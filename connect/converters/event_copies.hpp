@@ -6,9 +6,9 @@
 
 namespace weir::connect::converters {
 
-// Adds each member of `row` that is named like "after_price" or "__before.price".
-void add_column_copies(const data::typed_columns& columns, const data::value& row,
-                       field_renames& into);
+// Adds each member of `row` that is named like "after_price" or "__before.price", and the names
+// that the omitted columns would have there.
+void add_column_copies(const data::row_types& types, const data::value& row, field_renames& into);
 // For a member such as "__source_ts_ms" or "op"; untyped for any other.
 data::encoding envelope_encoding(std::string_view name, const data::value& value);
 

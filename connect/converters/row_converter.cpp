@@ -1,6 +1,7 @@
 #include "connect/converters/row_converter.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 #include "connect/converters/event_copies.hpp"
 #include "connect/data/number_text.hpp"
@@ -77,6 +78,14 @@ void rename_omitted(data::row_types& types, const field_renames& renames) {
     });
 }
 
+// A lake lists the omitted columns in each row, where their former names would mislead.
+void drop_former_omitted(data::row_types& types, const field_renames& renames) {
+    std::erase_if(types.omitted, [&](const std::string& name) {
+        return !renames.contains(name) &&
+               std::ranges::count(renames | std::views::values, name) > 0;
+    });
+}
+
 void rename_details(data::row_types& types, const field_renames& renames) {
     if (renames.empty() || types.details.empty()) return;
     std::vector<std::string> renamed;
@@ -113,6 +122,7 @@ data::row_types surviving_types(const decoded_record& original, const data::valu
         if (known->name != column.name) out.renamed.push_back(column.name);
     }
     if (!out.omitted.empty()) rename_omitted(out, renames);
+    if (has_event_copies) drop_former_omitted(out, renames);
     rename_details(out, renames);
     return out;
 }
@@ -164,7 +174,7 @@ data::value row_converter::convert(const data::topic_record& record,
         return form_of(decoded, memory);
     auto renames = applied_renames(renames_, *decoded.row);
     const bool has_event_copies = types_event_copies_ && original.event != nullptr;
-    if (has_event_copies) add_column_copies(original.schema->columns, *decoded.row, renames);
+    if (has_event_copies) add_column_copies(*original.schema, *decoded.row, renames);
     decoded.row = with_original_values(original, *decoded.row, renames, memory);
     auto types = *original.schema;
     types.declared = nullptr;  // a step may have changed a nested value

@@ -20,7 +20,8 @@ weir_library(weir_worker cuts/cut_input.cpp cuts/queued_message.cpp sink/cut_sin
        supervised_task.cpp supervisor.cpp task_admission.cpp task_run.cpp worker.cpp
        cuts/cut_input_queries.cpp cuts/cut_writer.cpp cuts/partition_records.cpp
        cuts/history_writer.cpp cuts/input_problem.cpp cuts/offset_publisher.cpp
-       sink/sink_group.cpp sink/sink_origin.cpp source/captured_topics.cpp source/key_notations.cpp
+       sink/sink_group.cpp sink/sink_origin.cpp sink/step_warnings.cpp
+       source/captured_topics.cpp source/key_notations.cpp
        source/signal_topic.cpp source/takeover_keys.cpp source/truncate_watch.cpp
        task/memory_budget.cpp task/ownership.cpp task/record_tools.cpp task/registry_wait.cpp
        task/snapshot_calls.cpp task/state_owner.cpp task/task_figures.cpp task/task_memory.cpp

@@ -251,7 +251,22 @@ def members_that_steps_copy_keep_their_types(files):
     files.rows("cast", 2)
     log = files.weir.log()
     assert "cannot give a column the requested type" in log and '"id" has no known type' in log
-    assert '"__op" has no known type' not in log
+    assert log.count("has no known type") == 1, log
+    assert "lake-0: a step turns" not in log and "flat-0: a step turns the change events" in log
+
+
+@full_scenario
+def flattened_event_without_a_large_value(files):
+    files.source(LARGE + """create table t(id int primary key, tax numeric(4,1), after_tax date,
+        body text); insert into t values (1, 0, '2026-03-04', large(1))""")
+    rename = {"type": "ReplaceField$Value", "renames": "after_body:body_text"}
+    files.capture({"format": "exact"},
+                  {"smt": [{"type": "Flatten$Value", "delimiter": "_"}, rename]})
+    files.rows("shop.public.t", 1)
+    files.source("update t set tax = 1.5")
+    row = files.rows("shop.public.t", 2)[1]
+    assert (row["after_tax"], row["_unchanged"]) == (decimal.Decimal("1.5"), ["body_text"]), row
+    assert row["after_after_tax"] == datetime.date(2026, 3, 4), row
 
 
 @scenario

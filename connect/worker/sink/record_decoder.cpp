@@ -73,16 +73,6 @@ bool is_same_scalar(const weir_value& left, const weir_value& right) {
     return shortened(left) == shortened(right);
 }
 
-// Unlike the sinks of earlier releases, these choose the types of their columns by the rows' hints.
-bool writes_lake_columns(const pipeline::component& sink) {
-    return (sink.traits.declares_files || sink.traits.keeps_rows) && !sink.traits.keeps_tables;
-}
-
-bool converts_types(const data::transform_step& step) {
-    const auto type = pipeline::short_type(step.type);
-    return type == "Cast$Value" || type == "TimestampConverter$Value";
-}
-
 // Rows are made from bytes, so that numbers keep their digits.
 bool needs_bytes(std::uint32_t form) {
     return form == WEIR_FORM_BYTES || form == WEIR_FORM_ROWS;
@@ -111,12 +101,10 @@ data::stream_input input_of(const pipeline::converter_config& converter) {
     : setup_(setup),
       tools_(std::move(tools)),
       key_(setup, true, *tools_.key),
-      value_(setup, false, *tools_.value) {
+      value_(setup, false, *tools_.value),
+      warnings_(setup) {
     value_.rows.set_renames(pipeline::renamed_fields(*setup.component));
-    if (writes_lake_columns(*setup.component)) {
-        value_.rows.type_event_copies();
-        warns_of_casts_ = std::ranges::any_of(setup.component->smt, converts_types);
-    }
+    if (writes_lake_columns(*setup.component)) value_.rows.type_event_copies();
     // This cannot fail, because the value's converter was made with the same format.
     plain_ = *converters::make_converter({.decimal_format = value_.config.decimal_format,
                                           .expand_json = tools_.transform != nullptr,
@@ -187,15 +175,6 @@ void record_decoder::set_key_row(weir_value& key) {
         converters::mark_json_nulls_of_key(stored, data::row_form(key).row());
 }
 
-[[gnu::cold]] void record_decoder::warn_of_casts(std::string_view topic) {
-    warns_of_casts_ = false;
-    base::log_warn(
-        "{}: topic {} is JSON without a schema, so Cast and TimestampConverter see how its values "
-        "are encoded, and cannot give a column the requested type; convert it in SQL, or move the "
-        "step to the source",
-        task_name(setup_), topic);
-}
-
 // `original` is the value before the transforms; null if there are none.
 void record_decoder::set_rows(const kafka::message& from, const weir_value* original,
                               weir_record& into) {
@@ -210,8 +189,8 @@ void record_decoder::set_rows(const kafka::message& from, const weir_value* orig
         into.value =
             value_.rows.convert(stored, {was_struct ? *original : into.value, into.value}, memory_);
     } else if (original != nullptr) {
-        if (warns_of_casts_ && !types_headers_.empty() && original->kind == WEIR_MAP)
-            warn_of_casts(from.topic);
+        if (!types_headers_.empty() && original->kind == WEIR_MAP)
+            warnings_.take_untyped_json(from.topic);
         into.value = value_.rows.convert(stored, text_or_none(into.value), memory_);
     } else {
         stored.value = text_or_none(into.value);
@@ -379,6 +358,8 @@ record_decoder::decoded record_decoder::transformed(const kafka::message& from,
     record.key = *key;
     record.value = *value;
     set_rows(from, &*original, record);
+    if (value_.form == WEIR_FORM_ROWS && changes_rows(*original))
+        warnings_.take_event(from.topic, data::row_form(record.value));
     return checked_key(record);
 }
 

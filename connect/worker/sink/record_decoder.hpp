@@ -18,6 +18,7 @@
 #include "connect/kafka/consumer.hpp"
 #include "connect/worker/core/delete_pairs.hpp"
 #include "connect/worker/errors/dead_letter.hpp"
+#include "connect/worker/sink/step_warnings.hpp"
 #include "connect/worker/task/record_tools.hpp"
 
 namespace weir::connect::worker {
@@ -87,7 +88,6 @@ class record_decoder {
     void inspect_value(weir_value& value);
     std::string why_undecoded(const weir_value& value) const;
     void warn_if_avro(const weir_value& value);
-    void warn_of_casts(std::string_view topic);
 
     const task_setup& setup_;
     data::schema_store schemas_;
@@ -95,8 +95,8 @@ class record_decoder {
     record_tools tools_;
     part key_;
     part value_;
+    step_warnings warnings_;
     bool announces_reloads_ = false;
-    bool warns_of_casts_ = false;
     bool has_transformed_change_ = false;
     core::record_kind original_kind_ = core::record_kind::other;
     weir_value original_ = data::make_null();
