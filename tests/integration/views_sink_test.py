@@ -61,6 +61,23 @@ def json_null_differs_from_null(views):
            "delete from docs where id = 4", """update docs set doc = '{"a": null}' """)
 
 
+@scenario
+def renamed_keys_of_a_view_keep_their_types(views):
+    views.source("""create table p(id int primary key, j jsonb, c int);
+        insert into p values (1, '1', 1), (2, '"1"', 1), (3, '"pro"', 2)""")
+    groups = "select j, c, count(*) as n from p group by 1, 2"
+    views.source(f"create view groups as {groups}")
+    views.add("groups", "_key", groups)
+    views.add("renamed", "_key", "select j as plan, c as customer, n from groups")
+    start(views)
+    copied(views, "select", "insert into p values (4, 'null', null), (5, null, null)")
+    views.crash_weir()
+    copied(views, "delete from p where id in (1, 4)")
+    columns = views.target.columns("renamed")
+    assert (columns["j"], columns["c"]) == ("jsonb", "integer"), columns
+    assert "changed from" not in views.weir.log()
+
+
 @full_scenario
 def views_of_the_shop(views):
     shop = Shop(views)

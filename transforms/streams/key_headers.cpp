@@ -27,6 +27,33 @@ bool is_encoded_anew(const data::column_type& type) {
            !std::string_view("?bhilsucCeaAdz").contains(static_cast<char>(type.is));
 }
 
+// The key of a view's row encodes its members as the row does. Empty if the result selects them
+// all, or if the row does not show their types.
+std::string unselected_key_types(const sql::decoded_record& record, const data::value& key,
+                                 std::span<const output_column> outputs) {
+    const auto& headers = record.record->headers;
+    if (!record.schema ||
+        std::ranges::count(headers, data::key_types_header, &data::record_header::key) > 0)
+        return {};
+    data::row_types types{.role = data::record_role::result};
+    bool is_needed = false;
+    for (std::size_t at = 0; at < key.count; ++at) {
+        const auto name = data::text(key.of.items[2 * at]);
+        const auto& all = record.schema->columns;
+        const auto column = std::ranges::find(all, name, &data::typed_column::name);
+        if (column == all.end()) return {};
+        // A key that a stateless transform has inherited may be that of a captured table.
+        const auto& value = *data::find_field(*record.row, name);
+        const auto& member = key.of.items[2 * at + 1];
+        const bool are_numbers = value.kind == WEIR_JSON && member.kind == WEIR_JSON;
+        if (!are_numbers && column->type.is != data::encoding::json && !data::equal(value, member))
+            return {};
+        types.columns.push_back(*column);
+        is_needed |= std::ranges::count(outputs, name, &output_column::name) == 0;
+    }
+    return is_needed ? data::write_types_headers(types).back() : "";
+}
+
 }  // namespace
 
 void key_headers::take(const sql::decoded_record& record, sql::value_decoder& decoder,
@@ -63,6 +90,7 @@ void key_headers::take(const sql::decoded_record& record, sql::value_decoder& de
         needs_types |= is_encoded_anew(member.type);
     }
     if (needs_types) types_ = data::write_types_headers(types).back();
+    if (record.is_of_view) types_ = unselected_key_types(record, *key, columns.columns());
 }
 
 header_list key_headers::added_to(header_list headers, const sql::decoded_record& record,

@@ -371,7 +371,10 @@ record_decoder::decoded record_decoder::checked_key(const weir_record& record) {
     const auto& sink = *setup_.component;
     if (!pipeline::writes_key_members(sink, value.is_of_view() || value.is_event())) return record;
     const data::row_form key(record.key);
-    if (!key_types_.empty() && !sink.smt.empty() && !key.is_text() && key.row().schema == nullptr)
+    const bool is_encoded_anew =
+        !key_types_.empty() &&
+        data::role_in(key_types_.back().value.value_or("")) == data::record_role::captured;
+    if (is_encoded_anew && !sink.smt.empty() && !key.is_text() && key.row().schema == nullptr)
         return failure(key_,
                        "a step has changed the key of a result of SQL, so the units of its times "
                        "and decimals are unknown; select the key in SQL with AS _key");

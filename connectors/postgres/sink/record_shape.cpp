@@ -78,7 +78,8 @@ std::vector<std::string> key_columns_of(const weir_record& record, key_mode keys
     return out;
 }
 
-table_outline outline_of(const record_shape& shape, const weir_record& record) {
+table_outline outline_of(const record_shape& shape, const weir_record& record,
+                         const table_outline* former) {
     table_outline out{.has_nullable_key = shape.has_null_key,
                       .is_view = !shape.is_event && row_form(record.value).is_of_view(),
                       .key = shape.key};
@@ -109,7 +110,9 @@ table_outline outline_of(const record_shape& shape, const weir_record& record) {
         if (shape.keys == key_mode::record_key && !holder.is_absent() && holder.is_text())
             sample =
                 &holder.row().of.items[1];  // the whole key, which its schema may make a number
-        std::string type = sample != nullptr && sample->kind == WEIR_JSON ? "numeric" : "text";
+        const std::string guess =
+            sample != nullptr && sample->kind == WEIR_JSON ? "numeric" : "text";
+        auto type = guess;
         const auto* declared = type_in(key_types, name);
         // The key types of a result of SQL say nothing about a scalar that the row lacks.
         const bool is_nested =
@@ -117,6 +120,10 @@ table_outline outline_of(const record_shape& shape, const weir_record& record) {
         if (declared != nullptr &&
             (declared->is != connect::data::encoding::untyped || (is_nested && !out.is_view)))
             type = coarse_type(*declared, false);
+        // A null shows no type, and a column that was created by the guess keeps it.
+        const auto* known = former != nullptr && out.is_view ? former->find(name) : nullptr;
+        const bool is_null = sample != nullptr && connect::data::is_null(*sample);
+        if (known != nullptr && (known->type == guess || is_null)) type = known->type;
         for (const auto& each : record_columns) {
             if (each.first == name) type = each.second;
         }
@@ -169,7 +176,12 @@ row_mapping::row_mapping(record_shape shape, const target_table& table, const si
     for (const auto& each : shape_.key) {
         const auto& in =
             is_refined(type_in(key_types, each), type_in(types, each)) ? types : key_types;
-        key_.push_back(key_members_.emplace_back(member_for(each, in)).column);
+        auto& made = key_members_.emplace_back(member_for(each, in));
+        key_.push_back(made.column);
+        // Earlier releases did not know the type of a view's key, and made such a column text.
+        if (made.from.is == connect::data::encoding::json && type_in(types, each) == nullptr &&
+            !is_json_family(table.columns[made.column].family))
+            made.from = {};
     }
     const auto positions = options.position_columns();
     for (std::size_t index = 0; index < std::size(record_columns); ++index) {

@@ -32,8 +32,10 @@ struct record_shape {
 bool has_key_of(const record_shape& shape, const weir_record& record, const sink_options& options);
 std::vector<std::string> key_columns_of(const weir_record& record, key_mode keys,
                                         const sink_options& options);
-// The table that the record needs; for an untyped record, only its key columns.
-table_outline outline_of(const record_shape& shape, const weir_record& record);
+// The table that the record needs; for an untyped record, only its key columns. `former` is the
+// outline of the earlier records, or null.
+table_outline outline_of(const record_shape& shape, const weir_record& record,
+                         const table_outline* former);
 
 class row_mapping {
   public:

@@ -554,7 +554,7 @@ database_result<row_mapping*> table_set::add_mapping(table_feed& feed, record_sh
     const connect::data::row_form value(record.value);
     const auto types = shape.schema == nullptr ? connect::data::row_types()
                                                : connect::data::types_of(*shape.schema);
-    auto outline = outline_of(shape, record);
+    auto outline = outline_of(shape, record, feed.outline ? &*feed.outline : nullptr);
     for (const auto& name : types.omitted) {
         const auto* known = feed.outline ? feed.outline->find(name) : nullptr;
         if (known != nullptr && outline.find(name) == nullptr) outline.columns.push_back(*known);

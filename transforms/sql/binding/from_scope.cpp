@@ -12,6 +12,10 @@
 namespace weir::transforms::sql {
 namespace {
 
+bool is_scalar_function(const from_table& of) {
+    return of.kind == table_kind::function && of.columns.size() == 1;
+}
+
 // No statement contains this character.
 constexpr char reference_mark = '\0';
 
@@ -201,8 +205,8 @@ result<std::vector<table_column>> from_scope::record_columns(int at, bool needs_
 
 // Of columns with one name the last counts, and named columns replace members.
 result<expression> from_scope::whole_row(const from_table& table, int at) {
-    const bool is_scalar = table.kind == table_kind::function && table.columns.size() == 1;
-    if (table.kind == table_kind::value || is_scalar) return *use(table.columns.front()).value;
+    if (table.kind == table_kind::value || is_scalar_function(table))
+        return *use(table.columns.front()).value;
     std::vector<table_column> columns;
     for (const auto& each : table.columns) {
         if (each.kind == column_kind::hidden) continue;
@@ -391,7 +395,7 @@ result<found_column> from_scope::find_table_row(const from_table& table, int at)
         row = expression_over(expression_kind::coalesce, is, at,
                               list_of(std::move(*member), std::move(*row)));
     }
-    const bool is_value = row->derived != nullptr;
+    const bool is_value = row->derived != nullptr || is_scalar_function(table);
     row->is_row = !is_value;
     return found_value(std::move(row), is_value && use(table.columns.front()).is_outer);
 }
