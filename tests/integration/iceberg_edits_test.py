@@ -33,23 +33,35 @@ def exclusion_with_the_name_of_the_table(lake):
 
 @scenario
 def column_that_is_replaced_by_a_copy(lake, is_one_transaction=True):
-    lake.source("create table t (id int primary key, d date); insert into t values (1, '2026-01-02')")
-    lake.capture({"partition_by": {"public.t": "day(d)"}})
-    lake.shows("t", lake.source("select id, d from t"))
+    lake.source("""create table t (id int primary key, d date, r int);
+        insert into t values (1, '2026-01-02', 1)""")
+    lake.capture({"partition_by": {"public.t": "day(d), bucket(2, r)"}})
+    lake.shows("t", lake.source("select id, d, r from t"))
+    lake.source("alter table t rename r to region; update t set region = 2")
+    lake.until(lambda: "names the column r, which" in lake.weir.log(), "the warning")
     steps = ["alter table t add tmp timestamp", "update t set tmp = d", "alter table t drop d",
-             "alter table t rename tmp to d", "insert into t values (2, '2026-01-03')"]
+             "alter table t rename tmp to d", "insert into t values (2, 2, '2026-01-03')"]
     for each in [";".join(steps)] if is_one_transaction else steps:
         lake.source(each)
     lake.until(lambda: len(lake.rows("t")) == 2, "the insert")
     table = lake.metadata("t")
     names = {each.field_id: each.name for each in table.schema().fields}
-    assert sorted(names.values()) == ["d", "d_former_2", "id"], names
-    assert [names[each.source_id] for each in table.spec().fields] == ["d"]
+    assert sorted(names.values()) == ["d", "d_former_2", "id", "region"], names
+    assert [names[each.source_id] for each in table.spec().fields] == ["d", "region"]
 
 
 @full_scenario
 def column_that_is_replaced_in_several_transactions(lake):
     column_that_is_replaced_by_a_copy(lake, False)
+
+
+@full_scenario
+def two_tables_in_one_copy(lake):
+    lake.source("""create table a (id int primary key); create table b (id int primary key);
+        insert into a values (1); insert into b values (2)""")
+    lake.capture({"table": "public.all"}, {"format": "debezium"})
+    lake.shows("all", [(1,), (2,)])
+    assert "rows with equal keys replace and delete each other" in lake.weir.log()
 
 
 @scenario

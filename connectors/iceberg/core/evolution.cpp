@@ -231,18 +231,25 @@ evolution evolve(const table_format& format, const field_origins& origins,
     return schema_evolver(format, origins, wanted, rules).run();
 }
 
-bool replaces_partition_source(const table_format& former, const evolution& evolved) {
+std::optional<std::vector<partition_field>> moved_partitioning(const table_format& former,
+                                                               const evolution& evolved) {
     const auto& schema = evolved.format.schema;
-    return std::ranges::any_of(former.spec().fields, [&](const partition_field& field) {
-        const auto is_source = [&](const column_fill& each) {
-            return each.former && each.former->id == field.source_id;
-        };
+    std::vector<partition_field> out;
+    bool has_moved = false;
+    for (const auto& field : former.spec().fields) {
         const auto before = former.schema.position_of(field.source_id);
-        const auto now =
-            before ? schema.position_of(former.schema.columns[*before].name) : std::nullopt;
-        return std::ranges::any_of(evolved.fills, is_source) ||
-               (now && schema.columns[*now].id != field.source_id);
-    });
+        auto now = before ? schema.position_of(former.schema.columns[*before].name) : std::nullopt;
+        if (!now) now = schema.position_of(field.source_id);
+        for (const auto& each : evolved.fills) {
+            if (each.former && each.former->id == field.source_id)
+                now = schema.position_of(each.id);
+        }
+        if (!now) return std::nullopt;
+        const auto& source = schema.columns[*now];
+        has_moved |= source.id != field.source_id;
+        out.push_back({.applies = field.applies, .width = field.width, .name = source.name});
+    }
+    return has_moved ? std::optional(std::move(out)) : std::nullopt;
 }
 
 table_schema with_partition_sources(table_schema earlier, const table_format& format) {

@@ -52,8 +52,10 @@ struct evolution_rules {
 evolution evolve(const table_format& format, const field_origins& origins,
                  const wanted_table& wanted, const evolution_rules& rules);
 
-// Whether another field has taken the values or the name of one that `former` is partitioned by.
-bool replaces_partition_source(const table_format& former, const evolution& evolved);
+// The default spec for set_partitioning(), if another field has taken the values or the name of one
+// that `former` is partitioned by.
+std::optional<std::vector<partition_field>> moved_partitioning(const table_format& former,
+                                                               const evolution& evolved);
 
 // An earlier schema of the table, with the later columns that its partition specs need.
 table_schema with_partition_sources(table_schema earlier, const table_format& format);

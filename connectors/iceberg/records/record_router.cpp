@@ -174,18 +174,20 @@ routed<> record_router::define(const input& in) {
     return require(in, std::move(wanted), options_.keys != key_mode::kafka);
 }
 
+bool record_router::has_several_sources(const table& target) const {
+    const auto feeds_it = [&](const auto& each) {
+        return each.second.target == &target && !each.second.source_table.empty();
+    };
+    return tables_.topics_of(target).size() > 1 || std::ranges::count_if(feeds_, feeds_it) > 1;
+}
+
 routed<> record_router::truncate(const input& in) {
     auto* target = in.to.target;
     if (options_.keys == key_mode::kafka) return {};
     const bool is_first = !std::exchange(in.to.has_begun, true);
     if (target == nullptr || target->is_empty())
         return target == nullptr ? routed<>() : (target->truncate(), routed<>());
-    const auto topics = tables_.topics_of(*target);
-    const bool is_shared =
-        topics.size() > 1 || std::ranges::count(feeds_, target, [](const auto& each) {
-                                 return each.second.source_table.empty() ? nullptr
-                                                                         : each.second.target;
-                             }) > 1;
+    const bool is_shared = has_several_sources(*target);
     if (target->ledger.owns_rows && !is_shared) return target->truncate(), routed<>();
     // The truncate before a topic's first snapshot has nothing to remove.
     if (is_first && data::begins_snapshot(row_form(in.record.value).event())) return {};
@@ -207,6 +209,12 @@ result<> record_router::require(const input& in, wanted_table wanted, bool is_co
         return refuse("it would be a copy of the topics " + base::join(topics, " and ") +
                       "; put {topic} in table, or if only one is still read, run `weir reset " +
                       options_.name + "`");
+    if (is_copy && !wanted.key.empty() && has_several_sources(target))
+        context_.warn_once(
+            "shared " + target.name().text(),
+            "table " + target.name().text() +
+                " is a copy of several source tables, so rows with equal keys replace "
+                "and delete each other; unless their keys differ, give each its own table");
     if (topics.size() > 1 || !ledger.owns_rows) wanted.by = wanted_by::log;
     if (is_copy && !ledger.is_copy && !target.is_empty())
         target.note_problem(

@@ -55,6 +55,7 @@ class record_router {
     routed<> add_tombstone(const weir_record& record, std::size_t index,
                            std::string_view input_topic);
     routed<> define(const input& in);
+    bool has_several_sources(const table& target) const;
     routed<> truncate(const input& in);
     result<> require(const input& in, wanted_table wanted, bool is_copy);
     routed<row_mapping*> mapping_for(const input& in);

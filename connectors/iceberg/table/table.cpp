@@ -28,11 +28,13 @@ int version_for(const sink_options& options) {
 }
 
 // Returns the text that it has applied. A pattern passes over the tables that it does not fit.
+// `moved` has the fields of that text, after changes of their columns.
 result<std::string> apply_partitioning(run_context& context, const table_name& name,
-                                       table_format& to) {
+                                       table_format& to,
+                                       std::optional<std::vector<partition_field>> moved = {}) {
     const auto* entry = context.options.partitioning_of(name);
     auto text = entry == nullptr ? "" : entry->second;
-    const auto done = set_partitioning(to, parse_partition_by(text).value());
+    const auto done = set_partitioning(to, moved.value_or(parse_partition_by(text).value()));
     if (done) return text;
     const auto reason = "partition_by = \"" + text + "\" does not fit: " + done.error().reason;
     if (!base::is_glob(entry->first)) return refuse(reason);
@@ -128,16 +130,31 @@ result<> table::require(const wanted_table& wanted) {
                            base::join(evolved.steps, "; "));
     evolved.format.version = std::max(evolved.format.version, version_for(options));
     const auto* entry = options.partitioning_of(name_);
-    if (ledger.partition_by != (entry == nullptr ? "" : entry->second) ||
-        (entry != nullptr && replaces_partition_source(format_, evolved))) {
-        auto applied = apply_partitioning(context_, name_, evolved.format);
+    const bool is_edited = ledger.partition_by != (entry == nullptr ? "" : entry->second);
+    const auto moved =
+        is_edited || entry == nullptr ? std::nullopt : moved_partitioning(format_, evolved);
+    if (is_edited || moved) {
+        auto applied = apply_partitioning(context_, name_, evolved.format, moved);
         if (!applied) return std::unexpected(applied.error());
         ledger.partition_by = std::move(*applied);
     }
+    if (wanted.by == wanted_by::definition) warn_of_lost_partition_columns(wanted);
     if (auto done = evolved.steps.empty() ? result<>() : check_partition_names(evolved.format);
         !done)
         return done;
     return apply(std::move(evolved));
+}
+
+void table::warn_of_lost_partition_columns(const wanted_table& wanted) {
+    const auto fields = parse_partition_by(ledger.partition_by);
+    for (const auto& field : fields.value_or(std::vector<partition_field>())) {
+        const auto is_it = [&](const wanted_column& each) { return each.is.name == field.name; };
+        if (std::ranges::any_of(wanted.columns, is_it)) continue;
+        context_.warn_once("lost " + name_.text() + field.name,
+                           "table " + name_.text() + ": partition_by names the column " +
+                               field.name +
+                               ", which the source has renamed or dropped; edit that entry");
+    }
 }
 
 result<> table::apply(evolution evolved) {

@@ -72,6 +72,7 @@ class table {
     result<> accept(const prepared_commit& attempt);
     void note_foreign_change();
     void warn_of_options();
+    void warn_of_lost_partition_columns(const wanted_table& wanted);
 
     run_context& context_;
     table_name name_;
