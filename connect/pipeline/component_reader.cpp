@@ -190,7 +190,7 @@ class component_reader {
         for (auto& each : found.warnings)
             warn(each.place, each.key, std::move(each.reason));
         add_converter_secrets(made_, context_.into.secrets);
-        if (!is_source()) return;
+        if (!is_source()) return announce_routing();
         announce_avro(made_.key_converter, sdk::avro_keys_setting);
         announce_avro(made_.value_converter, sdk::avro_values_setting);
         const auto& name = made_.key_converter.name;
@@ -209,6 +209,15 @@ class component_reader {
         if (made_.value_converter.name == "json_schema" && !made_.types_header &&
             std::ranges::any_of(settings_, is_placeholder))
             made_.types_header = true;
+    }
+
+    void announce_routing() {
+        if (!made_.traits.declares_files || made_.traits.keeps_rows) return;
+        const auto& converter = made_.key_converter.name;
+        const auto of_topic = topic_routing_of(made_.smt);
+        const auto of_key = key_routing_of(made_.smt) + (converter == "auto" ? "" : converter);
+        if (!of_topic.empty()) announce(sdk::topic_routing_setting, of_topic);
+        if (!of_key.empty()) announce(sdk::key_routing_setting, of_key);
     }
 
     void announce(const char* setting, const std::string& text) {

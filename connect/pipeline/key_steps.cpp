@@ -53,7 +53,33 @@ std::string checksum_of(const std::string& text) {
     return std::to_string(base::crc32c(base::as_bytes(text)));
 }
 
+using step_test = bool (*)(const data::transform_step&);
+
+// Of the steps that pass `counts`, and of all before one that `reads_value`.
+std::string checksum_of_steps(std::span<const data::transform_step> steps, step_test counts,
+                              step_test reads_value) {
+    std::string text;
+    bool is_read = false;
+    for (const auto& step : steps | std::views::reverse) {
+        if (!is_read && !counts(step)) continue;
+        is_read |= reads_value(step);
+        text += step_text(step, true);
+        for (const auto& [name, value] : step.options) {
+            if (name.starts_with("route.")) text += fmt::format("{}={}\n", name, value);
+        }
+    }
+    return text.empty() ? "" : checksum_of(text);
+}
+
 }  // namespace
+
+std::string topic_routing_of(std::span<const data::transform_step> steps) {
+    return checksum_of_steps(steps, is_router, routes_by_content);
+}
+
+std::string key_routing_of(std::span<const data::transform_step> steps) {
+    return checksum_of_steps(steps, changes_keys, keys_by_value);
+}
 
 std::string describe_key_steps(const std::vector<data::transform_step>& steps, bool fills_nulls) {
     std::vector<base::json::value> out;

@@ -1,6 +1,7 @@
 // key_steps: identifies what a source's `smt` steps do to its record keys. Pure.
 #pragma once
 
+#include <span>
 #include <string>
 #include <vector>
 
@@ -13,5 +14,10 @@ namespace weir::connect::pipeline {
 // With `fills_nulls`, the converter replaces null with a field's default.
 std::string describe_key_steps(const std::vector<data::transform_step>& steps,
                                bool fills_nulls = false);
+
+// The values of sdk::topic_routing_setting and sdk::key_routing_setting; empty if no step changes
+// that part of a record. Sinks store them, so they must stay the same in all releases.
+std::string topic_routing_of(std::span<const data::transform_step> steps);
+std::string key_routing_of(std::span<const data::transform_step> steps);
 
 }  // namespace weir::connect::pipeline

@@ -21,6 +21,10 @@ inline constexpr const char* key_converter_setting = "node.key_converter";
 // `outbox` is the column by which an EventRouter routes. `copies` is true if the step makes the key
 // or chooses the partition from the value.
 inline constexpr const char* key_steps_setting = "node.key_steps";
+// For a sink that writes files: checksums of the steps that choose a record's topic, and of the
+// steps and the converter that make its key. Absent without such steps.
+inline constexpr const char* topic_routing_setting = "node.key_topic_routing";
+inline constexpr const char* key_routing_setting = "node.key_routing";
 // For any source: present if its key converter writes decimals as JSON numbers.
 inline constexpr const char* key_decimals_setting = "node.key_decimals";
 // For any source: present if it has start_offsets, so that its keys must equal Connect's.

@@ -256,6 +256,13 @@ def members_that_steps_copy_keep_their_types(files):
 
 
 @full_scenario
+def directory_with_the_name_of_a_column(files):
+    files.logs({"schema": "dt date", "path": "{directory}/out/DT=x/{partition}-{offset}.parquet"})
+    files.produce({"dt": "2019-05-06"})
+    files.until(lambda: '"dt" has the name of a directory' in files.weir.log(), "the warning")
+
+
+@full_scenario
 def flattened_event_without_a_large_value(files):
     files.source(LARGE + """create table t(id int primary key, tax numeric(4,1), after_tax date,
         body text); insert into t values (1, 0, '2026-03-04', large(1))""")

@@ -164,6 +164,30 @@ def frozen_node(lake):
 
 
 @scenario
+def edit_that_moves_records_after_a_crash(lake, directory="{ts:%Y-%m-%d}", edit=None):
+    options = {"path": lake.url(f"out/{directory}/{{partition}}-{{offset}}.jsonl"),
+               "roll.idle": "1h", "roll.records": 8}
+    lake.start(options)
+    # Records 3 and 5 have another key and are after midnight in UTC, so their file stays open.
+    for n in range(12):
+        is_apart = n in (3, 5)
+        lake.produce({"n": n, "tenant": "a"}, key="b" if is_apart else "a",
+                     timestamp=1769902200000 + is_apart * 3600000)
+    lake.until(lake.rows, "a file")
+    lake.weir.kill()
+    lake.start({**options, "roll.idle": "100ms", **(edit or {"timezone": "America/New_York"})})
+    lake.until(lambda: lake.committed() == 12, "all records are committed")
+    assert {row["n"] for row in lake.rows()} == set(range(12))
+    assert "were not committed are written again" in lake.weir.log()
+
+
+@full_scenario
+def edit_of_the_key_after_a_crash(lake):
+    edit_that_moves_records_after_a_crash(lake, "{key}", {"smt": [
+        {"type": "ValueToKey", "fields": "tenant"}, {"type": "ExtractField$Key", "field": "tenant"}]})
+
+
+@scenario
 def aborted_upload_and_taken_name(lake):
     store = lake.store
     store.client.put_object(Bucket=store.bucket, Key="out/events/0-0.jsonl", Body=b"")

@@ -330,6 +330,12 @@ void record_table::warn_of_names(const table_layout& layout) {
         if (layout.origins[index] < origin::member && name.starts_with("__"))
             warn("rival " + name, "a member of the record has the name " + name.substr(1) +
                                       ", so the sink's own column is named " + name);
+        const auto is_it = [&](const auto& each) { return base::lower(each) == base::lower(name); };
+        if (std::ranges::any_of(options_.directory_columns, is_it))
+            warn("directory " + name,
+                 "column " + base::json::quoted(name) +
+                     " has the name of a directory in path, whose value DuckDB and Spark show "
+                     "instead; rename the directory");
         if (!names.insert(base::lower(name)).second)
             warn("case " + name, "column " + base::json::quoted(name) +
                                      " differs from another only in case, so DuckDB and Spark "

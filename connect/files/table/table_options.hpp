@@ -15,6 +15,7 @@ struct table_options {
     bool rejects_unfit = false;
     bool writes_tombstones = true;
     bool separates_topics = true;  // false: the files of all topics have the same columns
+    std::vector<std::string> directory_columns = {};  // that readers take from the path
     // Whether the pipeline may change this member of the current record's row. May be empty.
     std::function<bool(std::string_view member)> may_change = {};
 };

@@ -125,6 +125,7 @@ result<> file_sink::open_store(partition& of, std::int64_t start) {
     const auto opened = of.files->open({.start = start, .topic_id = of.topic_id}, watch_);
     if (!opened) return std::unexpected(opened.error());
     if (!opened->empty()) host_.warn(of.topic + "-" + std::to_string(of.number) + ": " + *opened);
+    if (const auto notice = of.files->take_notice(); !notice.empty()) host_.warn(notice);
     return {};
 }
 

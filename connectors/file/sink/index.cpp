@@ -137,6 +137,10 @@ bool take_line(std::string_view line, std::vector<std::int64_t>& refused, partit
         if (id) into.topic_id = static_cast<std::uint32_t>(*id);
         return id.has_value();
     }
+    if (word == "routing") {
+        into.routing = base::parse_number<std::uint32_t>(rest);
+        return into.routing.has_value();
+    }
     auto* highest = word == "floor"     ? &into.floor
                     : word == "serial"  ? &into.serial
                     : word == "written" ? &into.written_below
@@ -182,6 +186,7 @@ std::string to_lines(const partition_index& index) {
     if (!index.writer.empty()) out += line_of("writer " + index.writer);
     out += topic_line(index.topic);
     if (index.topic_id != 0) out += line_of("id " + std::to_string(index.topic_id));
+    if (index.routing) out += line_of("routing " + std::to_string(*index.routing));
     if (index.floor >= 0) out += floor_line(index.floor);
     for (const auto& each : index.finished)
         out += finished_line(each);

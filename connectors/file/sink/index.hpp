@@ -57,6 +57,8 @@ struct partition_index {
     std::size_t damaged_lines = 0;
     std::int64_t version = 1;  // of a later one, the rest is not known
     std::string writer;        // in the names of hidden files (partition_lock.hpp)
+    // sink_options::routing, under which the files were written. Earlier releases omit it.
+    std::optional<std::uint32_t> routing = {};
     // Only in a bucket.
     std::int64_t serial = 0;
     std::int64_t written_below = -1;

@@ -3,13 +3,34 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "base/text/java_hash.hpp"
+#include "base/text/lists.hpp"
 #include "connect/files/written_path.hpp"
+#include "connect/sdk/avro_output.hpp"
 
 namespace weir::connectors::file::sink {
 namespace {
 
 constexpr std::size_t delimiter_bytes_max = 64;
 constexpr std::size_t kept_objects_max = 10'000;  // each write of the index lists them
+
+// Indexes store it, so it must stay the same in all releases.
+std::uint32_t routing_of(const sdk::settings& from, const path_template& path) {
+    std::string text(path.has_time() && from.text("timezone") != "UTC" ? from.text("timezone")
+                                                                       : "");
+    text.append("|").append(path.has_topic() ? from.text(sdk::topic_routing_setting) : "");
+    text.append("|").append(path.has_key() ? from.text(sdk::key_routing_setting) : "");
+    return static_cast<std::uint32_t>(base::java_hash(text));
+}
+
+// "dt" for out/dt={ts:%F}/file.
+std::vector<std::string> directory_columns(std::string_view path) {
+    std::vector<std::string> out;
+    for (const auto each : base::split(path.substr(0, path.rfind('/') + 1), '/')) {
+        if (each.contains('=')) out.emplace_back(each.substr(0, each.find('=')));
+    }
+    return out;
+}
 constexpr std::size_t usual_memory_bytes = std::size_t{256} << 20;
 
 compression packing_of(const std::string& chosen, std::string_view path, bool is_parquet) {
@@ -202,6 +223,7 @@ sink_options read_options(const sdk::settings& from, std::vector<finding>& wrong
         wrong.emplace_back("timezone", zone.error());
     else if (!is_utc)
         out.path.set_zone(std::move(*zone));
+    out.routing = routing_of(from, out.path);
     out.component = harmless(from.component());
     out.data_dir = from.data_dir();
     const bool is_parquet = from.text("format") == "parquet" ||
@@ -209,6 +231,7 @@ sink_options read_options(const sdk::settings& from, std::vector<finding>& wrong
     out.packing = packing_of(from.text("compression"), path, is_parquet);
     read_rows(from, out.rows, wrong);
     if (is_parquet) read_table(from, out, wrong);
+    if (out.table) out.table->directory_columns = directory_columns(path);
     if (from.text("tombstone") == "skip") out.tombstones = tombstone_rule::skip;
     if (from.text("tombstone") == "fail") out.tombstones = tombstone_rule::fail;
     const auto at_least_one = [&from, &wrong](const char* name) {

@@ -141,6 +141,7 @@ using finding = std::pair<std::string, std::string>;
 
 struct sink_options {
     path_template path;
+    std::uint32_t routing = 0;  // a checksum of what else decides a record's bucket
     row_options rows;
     compression packing = compression::none;
     std::uint64_t roll_size_bytes = 0;

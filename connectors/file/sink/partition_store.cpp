@@ -30,6 +30,7 @@ bool partition_store::adopt(partition_index& found, origin from) {
     finished_ = std::move(found.finished);
     floor_ = std::max(found.floor, from.start);
     written_below_ = found.written_below;
+    is_rerouted_ = found.routing && *found.routing != options_.routing;
     topic_id_ = from.topic_id != 0 ? from.topic_id : found.topic_id;
     return found.topic_id != 0 && found.topic_id != topic_id_;
 }
@@ -37,6 +38,7 @@ bool partition_store::adopt(partition_index& found, origin from) {
 result<> partition_store::resume_at(std::int64_t start) {
     if (options_.keep > 0) kept_.assign(finished_.begin(), finished_.end());
     prune(start);
+    if (is_rerouted_) forget_uncommitted();
     for (const auto& each : finished_)
         before_[each.bucket].push_back(each);
     for (auto& [bucket, files] : before_)
@@ -44,8 +46,22 @@ result<> partition_store::resume_at(std::int64_t start) {
     return remove_oldest();
 }
 
+// A record in the range of such a file may have been in another bucket, whose file was lost.
+void partition_store::forget_uncommitted() {
+    const auto committed = std::max(floor_, written_below_);
+    const auto comes_again = [&](const finished_file& file) { return file.last >= committed; };
+    if (std::erase_if(finished_, comes_again) == 0) return;
+    notice_ =
+        "timezone or a step that names the files of topic " + topic_ +
+        " has changed since a crash, so the records that were not committed are written again";
+}
+
 partition_index partition_store::index() const {
-    return {.topic = topic_, .topic_id = topic_id_, .floor = floor_, .finished = finished_};
+    return {.topic = topic_,
+            .topic_id = topic_id_,
+            .floor = floor_,
+            .finished = finished_,
+            .routing = options_.routing};
 }
 
 void partition_store::note_taken_name(const finished_file& file) {

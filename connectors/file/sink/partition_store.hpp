@@ -61,7 +61,7 @@ class partition_store {
     virtual std::int64_t may_commit(std::int64_t offset);
     // Whether the older open files should end, because the index must keep too many later ones.
     virtual bool is_held_back() const { return false; }
-    // The first file whose name was taken since the last call, for the log; empty for none.
+    // A warning for the log, such as the first file whose name was taken; empty for none.
     std::string take_notice() { return std::exchange(notice_, {}); }
 
   protected:
@@ -102,9 +102,12 @@ class partition_store {
     std::int64_t may_commit_before_ = -1;
 
   private:
+    void forget_uncommitted();
+
     std::unordered_map<std::string, std::vector<finished_file>> before_;  // finished at open()
     std::string notice_;
     bool has_noted_name_ = false;
+    bool is_rerouted_ = false;  // the index was written under another sink_options::routing
 };
 
 }  // namespace weir::connectors::file::sink
