@@ -138,9 +138,14 @@ void report_strays(const sdk::verifier& host, const std::vector<std::string>& in
         // Only the copy of a captured table has origins.
         const bool is_left = !ledger.origins.empty() && !topics.contains(topic) &&
                              std::ranges::any_of(sources, writes);
-        const auto message = is_left ? "the source no longer captures the table of topic " + topic +
-                                           "; if nothing needs this table, drop it"
-                                     : "topic " + topic + " has no table that can be compared";
+        auto message = "topic " + topic + " has no table that can be compared";
+        if (topics.contains(topic))
+            message = "topic " + topic +
+                      " was compared with another table; if an edit of `table` has left this one, "
+                      "drop it";
+        if (is_left)
+            message = "the source no longer captures the table of topic " + topic +
+                      "; if nothing needs this table, drop it";
         host.report(json::object({{"table", name.text()},
                                   {"kind", is_left ? "extra" : "incomplete"},
                                   {"message", message}})
