@@ -90,6 +90,34 @@ def views_of_the_shop(views):
     copied(views, "delete from orders")
 
 
+@scenario
+def empty_table_has_the_types_of_its_definition(views):
+    views.capture["format"] = "exact"
+    views.source("""create table invoice(id int primary key, n int); insert into invoice values (1, 7);
+        create table pay(id int primary key, invoice int, n int, at timestamptz(3))""")
+    views.add("boxes", "_key", """select i.id, (i.n - coalesce(sum(p.n), 0)) / 2 as n, max(at) as at
+        from invoice i left join pay p on p.invoice = i.id group by i.id, i.n""")
+    views.add("joined", "_key", "select * from (select id from invoice) i left join pay using (id)")
+    views.add("unpaid", "id", "select id from invoice where id not in (select invoice from pay)")
+    start(views)
+    copied(views)
+    assert views.target.columns("boxes")["n"] == "bigint"
+    views.crash_weir()
+    copied(views, "update invoice set n = 9", "insert into pay values (1, 1, 2, now())")
+
+
+@full_scenario
+def warnings_about_unknown_and_padded_types(views):
+    views.source("""create table invoice(id int primary key, n int, code char(3), other varchar(3));
+        insert into invoice values (1, 8, 'us', 'eu'); create table pay(id int primary key, n int)""")
+    views.add("boxes", "id", """select i.id, (i.n - coalesce(p.n, 0)) / 2 as n
+        from invoice i left join pay p on p.id = i.id""")
+    views.add("codes", "_key", "select code from invoice except select other from invoice")
+    views.run()
+    for text in ('"pay" has no types before its first record', "trailing spaces count here"):
+        views.until(lambda text=text: text in views.weir.log(), text)
+
+
 @full_scenario
 def input_that_is_empty_at_first(views):
     views.source(ITEMS + "create table sales(id int primary key, day date, amount numeric(8,2))")

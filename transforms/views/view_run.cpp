@@ -75,7 +75,8 @@ std::expected<bool, data::stream_error> view_run::learn(std::size_t index,
         const bool is_removed =
             definition != nullptr && sql::json_member(*definition, "removed") != nullptr;
         if (std::exchange(input.is_removed, is_removed) != is_removed) state.is_described = false;
-        const bool has_changed = tracker.history.take_definition(*value.event);
+        bool has_changed = tracker.history.take_definition(*value.event);
+        has_changed |= tracker.learn_definition(*value.event);
         if (const auto planned = has_changed ? builder.replan(index) : result<void>(); !planned)
             return fatal(planned.error());
         return false;

@@ -5,9 +5,7 @@
 #include <algorithm>
 
 #include "base/json/value.hpp"
-#include "base/text/ascii.hpp"
 #include "base/text/nearest_name.hpp"
-#include "base/text/numbers.hpp"
 #include "transforms/sql/records/column_decoder.hpp"
 
 namespace weir::cli {
@@ -18,35 +16,10 @@ namespace sql = transforms::sql;
 using connect::pipeline::test_column;
 using document = base::json::value;
 
-// As in CREATE TABLE: integer, numeric(10, 2), text[]. Of the modifiers, only a scale matters.
-std::optional<data::column_type> column_type_named(std::string_view written) {
-    auto name = base::lower(written);
-
-    const bool is_array = name.ends_with("[]");
-    if (is_array) name.resize(name.size() - 2);
-    std::string modifiers;
-    if (const auto open = name.find('('); open != name.npos && name.ends_with(')')) {
-        modifiers = name.substr(open + 1, name.size() - open - 2);
-        name.resize(open);
-        std::erase(modifiers, ' ');
-    }
-    const auto id = name == "citext"                        ? sql::type_id::citext
-                    : name == "char" || name == "character" ? sql::type_id::character
-                    : name == "character varying"           ? sql::type_id::text
-                                                            : sql::type_named(name);
-    if (!id) return std::nullopt;
-    const auto comma = modifiers.find(',');
-    if (id != sql::type_id::numeric || comma == modifiers.npos)
-        return sql::encoding_in_json({*id, is_array});
-    const auto scale = base::parse_number<std::int16_t>(modifiers.substr(comma + 1));
-    if (!scale) return std::nullopt;
-    return data::column_type{data::encoding::decimal_double, *scale, is_array};
-}
-
 std::expected<data::typed_columns, std::string> declared(std::span<const test_column> columns) {
     data::typed_columns out;
     for (const auto& [place, name, type] : columns) {
-        const auto found = column_type_named(type);
+        const auto found = sql::column_type_named(type);
         if (!found)
             return std::unexpected(
                 fmt::format("{}: column \"{}\" has the unknown type \"{}\"; the types are "

@@ -12,10 +12,6 @@
 namespace weir::transforms::sql {
 namespace {
 
-bool is_scalar_function(const from_table& of) {
-    return of.kind == table_kind::function && of.columns.size() == 1;
-}
-
 // No statement contains this character.
 constexpr char reference_mark = '\0';
 
@@ -205,8 +201,8 @@ result<std::vector<table_column>> from_scope::record_columns(int at, bool needs_
 
 // Of columns with one name the last counts, and named columns replace members.
 result<expression> from_scope::whole_row(const from_table& table, int at) {
-    if (table.kind == table_kind::value || is_scalar_function(table))
-        return *use(table.columns.front()).value;
+    const bool is_scalar = table.kind == table_kind::function && table.columns.size() == 1;
+    if (table.kind == table_kind::value || is_scalar) return *use(table.columns.front()).value;
     std::vector<table_column> columns;
     for (const auto& each : table.columns) {
         if (each.kind == column_kind::hidden) continue;
@@ -329,7 +325,9 @@ result<found_column> from_scope::find_name(names_view names, int at, bool prefer
     if (table != nullptr && names.size() > 1 && names_own_member(*table, names)) table = nullptr;
     if (table == nullptr && names.size() > 1) warn_of_member_named_like_column(names, at);
     if (table != nullptr && names.size() > 1) return find_qualified(*table, names, at);
-    if (table != nullptr && is_only_assumed(tables_, name) && !is_only_assumed({table, 1}, name))
+    // The alias of a function also names its only column.
+    if (table != nullptr && is_only_assumed(tables_, name) && !is_only_assumed({table, 1}, name) &&
+        std::ranges::count(table->columns, name, &table_column::name) == 0)
         return find_table_row(*table, at);
     for (auto* each = this; each != nullptr; each = each->outer) {
         if (auto found = find_known(each->tables_, names, at)) {
@@ -395,7 +393,7 @@ result<found_column> from_scope::find_table_row(const from_table& table, int at)
         row = expression_over(expression_kind::coalesce, is, at,
                               list_of(std::move(*member), std::move(*row)));
     }
-    const bool is_value = row->derived != nullptr || is_scalar_function(table);
+    const bool is_value = row->derived != nullptr;
     row->is_row = !is_value;
     return found_value(std::move(row), is_value && use(table.columns.front()).is_outer);
 }

@@ -155,6 +155,30 @@ data::column_type encoding_in_json(type of) {
     return {.is = row->is, .is_array = of.is_array};
 }
 
+[[gnu::cold]] std::optional<data::column_type> column_type_named(std::string_view written) {
+    auto name = base::lower(written);
+
+    const bool is_array = name.ends_with("[]");
+    if (is_array) name.resize(name.size() - 2);
+    std::string modifiers;
+    const auto open = name.find('(');
+    if (const auto close = name.find(')', open); close != name.npos) {
+        modifiers = name.substr(open + 1, close - open - 1);
+        name.erase(open, close - open + 1);
+        std::erase(modifiers, ' ');
+    }
+    const auto id = name == "citext"                        ? type_id::citext
+                    : name == "char" || name == "character" ? type_id::character
+                    : name == "character varying"           ? type_id::text
+                                                            : type_named(name);
+    if (!id) return std::nullopt;
+    const auto comma = modifiers.find(',');
+    if (id != type_id::numeric || comma == modifiers.npos) return encoding_in_json({*id, is_array});
+    const auto scale = base::parse_number<std::int16_t>(modifiers.substr(comma + 1));
+    if (!scale) return std::nullopt;
+    return data::column_type{data::encoding::decimal_double, *scale, is_array};
+}
+
 column_decoder::column_decoder(const data::column_type& of, const std::string* labels)
     : encoding_(of.is), scale_(of.scale), labels_(labels) {
     const auto* row = std::ranges::find(encodings, of.is, &encoding_row::is);

@@ -33,5 +33,7 @@ class column_decoder {
 
 // How to_json() encodes a value of that type.
 connect::data::column_type encoding_in_json(type of);
+// As in CREATE TABLE: integer, numeric(10, 2), text[]. Of the modifiers, only a scale matters.
+std::optional<connect::data::column_type> column_type_named(std::string_view written);
 
 }  // namespace weir::transforms::sql

@@ -7,6 +7,7 @@
 #include "base/crc32c.hpp"
 #include "base/text/lists.hpp"
 #include "connect/data/generated_key.hpp"
+#include "transforms/sql/records/column_decoder.hpp"
 
 namespace weir::transforms::views {
 namespace {
@@ -17,6 +18,11 @@ name_list member_names(const sql::json& object) {
     for (std::size_t index = 0; index < pairs.size() && out.size() < sql::columns_max; index += 2)
         out.emplace_back(data::text(pairs[index]));
     return out;
+}
+
+std::string_view text_member(const sql::json& object, std::string_view name) {
+    const auto* found = sql::json_member(object, name);
+    return found != nullptr && found->kind == WEIR_STRING ? data::text(*found) : "";
 }
 
 // A key that is no JSON object is the column _key.
@@ -85,6 +91,25 @@ void shape_tracker::learn_first(const input_record& record) {
     if (is_table && !is_keyless) shape.key = key_names(record);
     newest_ms_ = value.record->timestamp_ms;
     seen_ = {checksum_of(record, is_table)};
+}
+
+bool shape_tracker::learn_definition(const sql::json& event) {
+    const auto* definition = sql::json_member(event, "definition");
+    const auto* columns =
+        definition == nullptr ? nullptr : sql::json_member(*definition, "columns");
+    if (shape.kind != input_kind::empty || columns == nullptr || columns->kind != WEIR_ARRAY)
+        return false;
+    data::row_types types;
+    for (const auto& each : data::items(*columns)) {
+        const auto base = text_member(each, "base");
+        const auto type = sql::column_type_named(base.empty() ? text_member(each, "type") : base);
+        types.columns.push_back(
+            {std::string(text_member(each, "name")), type.value_or(data::column_type())});
+    }
+    if (types.columns.empty() || (shape.schema && shape.schema->columns == types.columns))
+        return false;
+    shape.schema = std::make_shared<sql::row_schema>(std::move(types));
+    return true;
 }
 
 input_shape shape_tracker::as_table(const input_record& first) const {

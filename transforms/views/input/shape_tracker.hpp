@@ -30,6 +30,8 @@ class shape_tracker {
     }
     // True if the shape has changed. The error makes the record a bad one.
     result<bool> learn(const input_record& record, bool is_table);
+    // Until its first row, a table has the columns of its definition. True if they have changed.
+    bool learn_definition(const sql::json& event);
     // The shape if that first record, which was taken for an event, were a table's row.
     input_shape as_table(const input_record& first) const;
     bool has_key_of(const input_record& record) const {

@@ -71,6 +71,8 @@ result<expression> unite(select_tree& tree, plan_node& node, std::array<expressi
             {values[1].at, fmt::format("{} types {} and {} cannot be matched", node.clause,
                                        sql::name_of(types[0]), sql::name_of(types[1]))},
             is_open);
+    // Postgres gives both sides the type of the first.
+    if (types[0].id == sql::type_id::character) tree.names.note_call("=", values);
     auto out = tree.all.read(tree.all.add_slot(*common, "", node), values[0].at);
     out.is_type_guessed = is_open;
     for (std::size_t side = 0; side < 2; ++side) {

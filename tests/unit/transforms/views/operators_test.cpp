@@ -59,6 +59,13 @@ TEST(operators, a_selected_function_follows_distinct_on_and_is_part_of_the_key) 
                 ElementsAre("{'x':1,'tag':'a'} -", "{'x':1,'tag':'b'} -"));
 }
 
+TEST(operators, a_subquery_casts_the_value_of_an_outer_function) {
+    view_rig view({.sql = "SELECT d, (SELECT count(*) FROM t WHERE t.x::text = d::text) AS n "
+                          "FROM generate_series(1, 2) d"});
+    EXPECT_THAT(view.put("t", "{'id':1}", "{'x':2}"),
+                testing::UnorderedElementsAre(HasSubstr("'d':1,'n':0"), HasSubstr("'d':2,'n':1")));
+}
+
 TEST(operators, a_limit_takes_the_first_elements) {
     for (const std::string topic : {"t", "e"}) {
         view_rig view(
