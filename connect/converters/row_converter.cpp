@@ -146,6 +146,18 @@ data::row_types surviving_types(const decoded_record& original, const data::valu
     return out;
 }
 
+// Connect's Timestamp is an instant, except where Debezium uses it for a column without a zone.
+[[gnu::cold]] data::row_types with_instants(const row_schema& of) {
+    data::row_types out = of;
+    if (of.declared == nullptr) return out;
+    for (auto& [name, type] : out.columns) {
+        const auto index = data::field_index(*of.declared, name);
+        if (index && data::view(of.declared->fields[*index].schema->name) == data::timestamp_name)
+            type.differs = data::caveat::instant;
+    }
+    return out;
+}
+
 }  // namespace
 
 row_converter::row_converter(data::stream_input input) {
@@ -173,7 +185,7 @@ data::value row_converter::convert(const data::topic_record& record,
     if (has_own_schema || !original.schema || original.row == nullptr || decoded.row == nullptr)
         return form_of(decoded, memory);
     auto renames = applied_renames(renames_, *decoded.row);
-    const bool has_event_copies = types_event_copies_ && original.event != nullptr;
+    const bool has_event_copies = is_for_lake_ && original.event != nullptr;
     if (has_event_copies) add_column_copies(*original.schema, *decoded.row, renames);
     decoded.row = with_original_values(original, *decoded.row, renames, memory);
     auto types = *original.schema;
@@ -229,8 +241,12 @@ data::value row_converter::form_of(const decoded_record& decoded, data::arena& m
     if (decoded.schema && decoded.row != nullptr) {
         if (schemas_.size() >= row_schemas_max) schemas_.clear();
         auto& known = schemas_[decoded.schema];
-        if (known == nullptr)
-            known = data::schema_of(*decoded.schema, store_, decoded.schema->declared);
+        if (known == nullptr) {
+            const bool has_instants = is_for_lake_ && !is_captured_ && decoded.event == nullptr;
+            const auto& types = *decoded.schema;
+            known = data::schema_of(has_instants ? with_instants(types) : data::row_types(types),
+                                    store_, types.declared);
+        }
         fields[1].schema = known;
     }
     return data::make_struct(fields, form_schema_);

@@ -17,8 +17,9 @@ class row_converter {
     // Sets the field `is_captured` of the following results.
     void set_captured(bool is_captured) { is_captured_ = is_captured; }
     void set_renames(field_renames renames) { renames_ = std::move(renames); }
-    // Members that a transform copies from a change event then keep their types.
-    void type_event_copies() { types_event_copies_ = true; }
+    // Members that a transform copies from a change event then keep their types, and Connect's
+    // Timestamp is an instant. The sinks of earlier releases would change their columns.
+    void set_for_lake() { is_for_lake_ = true; }
     // Reads the record's value and headers.
     data::value convert(const data::topic_record& record, data::arena& memory);
     // The same for the value that transforms made of it. Unchanged values keep their types.
@@ -45,7 +46,7 @@ class row_converter {
     schema_pointer struct_types_;
     field_renames renames_;
     bool is_captured_ = false;
-    bool types_event_copies_ = false;
+    bool is_for_lake_ = false;
 };
 
 }  // namespace weir::connect::converters

@@ -112,7 +112,9 @@ std::string doubt_of(std::string_view written) {
     if (written.starts_with('~') && !written.starts_with("~/"))
         return "only ~/ is expanded to a home directory; use the full path";
     const auto scheme = written.substr(0, written.find("://"));
-    if (scheme != written && scheme != "s3" && std::ranges::all_of(scheme, base::is_alphanumeric))
+    const bool lacks_slash = written.starts_with("s3:") && scheme != "s3";
+    if (lacks_slash ||
+        (scheme != written && scheme != "s3" && std::ranges::all_of(scheme, base::is_alphanumeric)))
         return "names a local directory; for an object store, write s3://BUCKET/ and set "
                "s3.endpoint";
     std::string outside;

@@ -255,6 +255,18 @@ def members_that_steps_copy_keep_their_types(files):
     assert "lake-0: a step turns" not in log and "flat-0: a step turns the change events" in log
 
 
+@scenario
+def timestamp_of_connect_is_an_instant(files):
+    files.logs({"converter": "json_schema",
+                "smt": [{"type": "InsertField$Value", "timestamp.field": "sent"}]})
+    at = {"field": "at", "type": "int64", "name": "org.apache.kafka.connect.data.Timestamp"}
+    fields = [at, {"field": "inner", "type": "struct", "fields": [at]}]
+    files.produce({"schema": {"type": "struct", "fields": fields},
+                   "payload": {"at": 1000, "inner": {"at": 1000}}}, timestamp=1000)
+    instant = datetime.datetime.fromtimestamp(1, datetime.UTC)
+    assert files.rows("events", 1) == [{"at": instant, "inner": {"at": instant}, "sent": instant}]
+
+
 @full_scenario
 def directory_with_the_name_of_a_column(files):
     files.logs({"schema": "dt date", "path": "{directory}/out/DT=x/{partition}-{offset}.parquet"})

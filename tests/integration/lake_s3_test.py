@@ -164,9 +164,10 @@ def frozen_node(lake):
 
 
 @scenario
-def edit_that_moves_records_after_a_crash(lake, directory="{ts:%Y-%m-%d}", edit=None):
+def edit_that_moves_records_after_a_crash(lake, directory="{ts:%Y-%m-%d}", edit=None,
+                                          options=None, successor=None):
     options = {"path": lake.url(f"out/{directory}/{{partition}}-{{offset}}.jsonl"),
-               "roll.idle": "1h", "roll.records": 8}
+               "roll.idle": "1h", "roll.records": 8, **(options or {})}
     lake.start(options)
     # Records 3 and 5 have another key and are after midnight in UTC, so their file stays open.
     for n in range(12):
@@ -175,10 +176,19 @@ def edit_that_moves_records_after_a_crash(lake, directory="{ts:%Y-%m-%d}", edit=
                      timestamp=1769902200000 + is_apart * 3600000)
     lake.until(lake.rows, "a file")
     lake.weir.kill()
-    lake.start({**options, "roll.idle": "100ms", **(edit or {"timezone": "America/New_York"})})
+    edit = {"timezone": "America/New_York"} if edit is None else edit
+    lake.weir = successor or lake.weir
+    lake.start({**options, "roll.idle": "100ms", **edit})
     lake.until(lambda: lake.committed() == 12, "all records are committed")
     assert {row["n"] for row in lake.rows()} == set(range(12))
     assert "were not committed are written again" in lake.weir.log()
+
+
+@full_scenario
+def other_local_zone_after_a_crash(lake):
+    lake.weir = lake.pipeline(TZ="UTC")
+    edit_that_moves_records_after_a_crash(lake, options={"timezone": "local"}, edit={},
+                                          successor=lake.pipeline(TZ="America/New_York"))
 
 
 @full_scenario

@@ -1,6 +1,7 @@
 #include "connect/files/table/typed_field.hpp"
 
 #include "base/text/numbers.hpp"
+#include "connect/data/schema.hpp"
 #include "connect/data/schema_parameter.hpp"
 
 namespace weir::connect::files {
@@ -50,6 +51,8 @@ class row_describer {
                     .is_array = true};
             details.erase(0, details.find('/') + 1);
         }
+        if (depth > 1 && data::view(of.name) == data::timestamp_name)
+            type.differs = data::caveat::instant;
         const bool is_nested = type.is == encoding::untyped && !type.is_array;
         auto out = is_nested ? nested(of, depth) : flat(name, type, details);
         out.is.name = out.source.name = name;

@@ -104,7 +104,7 @@ data::stream_input input_of(const pipeline::converter_config& converter) {
       value_(setup, false, *tools_.value),
       warnings_(setup) {
     value_.rows.set_renames(pipeline::renamed_fields(*setup.component));
-    if (writes_lake_columns(*setup.component)) value_.rows.type_event_copies();
+    if (writes_lake_columns(*setup.component)) value_.rows.set_for_lake();
     // This cannot fail, because the value's converter was made with the same format.
     plain_ = *converters::make_converter({.decimal_format = value_.config.decimal_format,
                                           .expand_json = tools_.transform != nullptr,

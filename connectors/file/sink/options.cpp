@@ -15,9 +15,14 @@ constexpr std::size_t delimiter_bytes_max = 64;
 constexpr std::size_t kept_objects_max = 10'000;  // each write of the index lists them
 
 // Indexes store it, so it must stay the same in all releases.
-std::uint32_t routing_of(const sdk::settings& from, const path_template& path) {
-    std::string text(path.has_time() && from.text("timezone") != "UTC" ? from.text("timezone")
-                                                                       : "");
+std::uint32_t routing_of(const sdk::settings& from, const path_template& path,
+                         const base::time_zone& zone) {
+    // The zone's offsets in each week of 2026, because "local" may differ between nodes.
+    constexpr std::int64_t first_s = 1'767'225'600;
+    constexpr std::int64_t week_s = 604'800;
+    std::string text;
+    for (int week = 0; path.has_time() && week < 53; ++week)
+        text += std::to_string(zone.at(first_s + week * week_s).offset_s) + ' ';
     text.append("|").append(path.has_topic() ? from.text(sdk::topic_routing_setting) : "");
     text.append("|").append(path.has_key() ? from.text(sdk::key_routing_setting) : "");
     return static_cast<std::uint32_t>(base::java_hash(text));
@@ -219,11 +224,11 @@ sink_options read_options(const sdk::settings& from, std::vector<finding>& wrong
         wrong.emplace_back("path", parsed.error());
     auto zone = base::time_zone::find(from.text("timezone"));
     const bool is_utc = from.text("timezone").empty() || from.text("timezone") == "UTC";
+    if (zone) out.routing = routing_of(from, out.path, *zone);
     if (!zone)
         wrong.emplace_back("timezone", zone.error());
     else if (!is_utc)
         out.path.set_zone(std::move(*zone));
-    out.routing = routing_of(from, out.path);
     out.component = harmless(from.component());
     out.data_dir = from.data_dir();
     const bool is_parquet = from.text("format") == "parquet" ||

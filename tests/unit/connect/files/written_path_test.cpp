@@ -38,6 +38,7 @@ TEST(written_path, a_tilde_in_front_is_the_home_directory) {
 
 TEST(written_path, what_may_be_meant_as_a_date_is_doubted) {
     EXPECT_NE(doubt_of("a/yyyy-MM-dd/x"), "");
+    EXPECT_NE(doubt_of("s3:/bucket/x"), "");
     EXPECT_NE(doubt_of("a/'year'=YYYY/'month'=MM/x"), "");
     EXPECT_NE(doubt_of("~ann/x"), "");
     EXPECT_EQ(doubt_of("a/{ts:yyyy-MM-dd}/x"), "");
