@@ -127,6 +127,10 @@ def runs_cases_with_types():
         run(sql, [change("c", id=1, **row)], [typed], {"orders": columns})
         run(sql, [{"value": row}, {"value": {"n": 1}}],
             [typed, '{"half": 0, "price": null, "tag": null}'], {"orders": columns})
+    # A table without input has its declared types too.
+    run("SELECT o.id, coalesce(p.n, o.n) / 2 AS half FROM orders o LEFT JOIN pay p ON p.id = o.id",
+        [change("c", id=1, n=7)], [{"value": {"id": 1, "half": 3}}],
+        {"orders": {"id": "int", "n": "int"}, "pay": {"id": "int", "n": "int"}})
     for types, reason, code in (({"orders": {"n": "whole"}}, 'unknown type "whole"', 1),
                                 ({"orders": {"prise": "numeric"}}, 'did you mean "price"', 1),
                                 ({"order": columns}, "no input record has the topic order", 1),

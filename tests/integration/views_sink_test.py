@@ -114,7 +114,7 @@ def warnings_about_unknown_and_padded_types(views):
         from invoice i left join pay p on p.id = i.id""")
     views.add("codes", "_key", "select code from invoice except select other from invoice")
     views.run()
-    for text in ('"pay" has no types before its first record', "trailing spaces count here"):
+    for text in ('"pay" has no types before its first row', "trailing spaces count here"):
         views.until(lambda text=text: text in views.weir.log(), text)
 
 

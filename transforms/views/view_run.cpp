@@ -28,6 +28,23 @@ bool is_unwrapped_row(const sql::decoded_record& of, data::unwrapping known) {
            (of.has_types_header && of.schema->role == data::record_role::captured);
 }
 
+// The rows of a typed input meet the nulls of one whose types are only guessed.
+[[gnu::cold]] void warn_of_unknown_types(view_state& state, const plan& of) {
+    const auto has_typed_rows = [](const input_use& each) {
+        return each.shape.kind != input_kind::empty && each.shape.schema;
+    };
+    if (std::ranges::none_of(of.inputs, has_typed_rows)) return;
+    for (const auto& each : of.inputs) {
+        if (each.shape.kind != input_kind::empty || each.shape.schema || each.columns.empty())
+            continue;
+        state.warn(fmt::format(
+            "\"{}\" has no types before its first row. Until then * omits its columns, and an "
+            "expression that mixes them with other values may differ from Postgres, as a division "
+            "of integers does; list and cast its columns",
+            each.shape.topic));
+    }
+}
+
 }  // namespace
 
 [[gnu::cold]] std::unexpected<data::stream_error> fatal(const sql::problem& why) {
@@ -344,6 +361,7 @@ std::expected<bool, data::stream_error> view_run::publish_results(std::int64_t n
     if (blocked_ && is_query) return fatal({blocked_->at, blocked_->reason});
     if (blocked_) return false;
     errors.report(listener_);
+    if (!has_published_) warn_of_unknown_types(state, *builder.current());
     auto& to = avro_ ? static_cast<data::result_listener&>(*avro_) : foreign;
     if (!has_published_) {
         for (const auto& each : builder.current()->results)

@@ -96,6 +96,15 @@ class case_run {
         }
     }
 
+    // Returns whether a stateful transform reads the topic.
+    bool declare(const connect::pipeline::test_topic_types& types) {
+        const auto event = definition_event(types);
+        bool is_read = false;
+        for (const auto& [of, view] : views_)
+            is_read |= view->declare({.topic = types.topic, .value = event});
+        return is_read;
+    }
+
     step_result feed(const test_record& input) {
         if (stages_.empty())
             return std::unexpected(
@@ -291,7 +300,7 @@ std::expected<test_records, std::string> run_test_case(const connect::pipeline::
     // The records of a case view their input until it ends.
     auto input = test.input;
     for (const auto& types : test.types) {
-        bool is_used = false;
+        bool is_used = run.declare(types);
         for (auto& each : input) {
             if (run.topic_of(each) != types.topic) continue;
             auto typed = with_types(each, types);

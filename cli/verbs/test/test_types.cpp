@@ -79,4 +79,15 @@ std::expected<connect::pipeline::test_record, std::string> with_types(
     return record;
 }
 
+std::string definition_event(const connect::pipeline::test_topic_types& types) {
+    auto columns = document::array();
+    for (const auto& each : types.columns)
+        columns.push_back(document::object({{"name", each.name}, {"type", each.type}}));
+    return document::object({{"op", "s"},
+                             {"after", document()},
+                             {"source", document::object({{"connector", "test"}})},
+                             {"definition", document::object({{"columns", std::move(columns)}})}})
+        .dump();
+}
+
 }  // namespace weir::cli

@@ -11,5 +11,7 @@ namespace weir::cli {
 // A plain row also gets null for each declared column that it omits.
 std::expected<connect::pipeline::test_record, std::string> with_types(
     connect::pipeline::test_record record, const connect::pipeline::test_topic_types& types);
+// A definition event with these columns, as a source with format = "exact" writes one.
+std::string definition_event(const connect::pipeline::test_topic_types& types);
 
 }  // namespace weir::cli

@@ -17,6 +17,12 @@ test_view::test_view(const connect::pipeline::component& of, connect::data::aren
         facts_.push_back({.topic = topic});
 }
 
+bool test_view::declare(const record& definition) {
+    if (std::ranges::count(of_.from, definition.topic) == 0) return false;
+    definitions_.push_back(copy_of(definition, memory_));
+    return true;
+}
+
 void test_view::add(const record& next) {
     if (std::ranges::count(of_.from, next.topic) == 0) return;
     input_.push_back({copy_of(next, memory_)});
@@ -99,6 +105,7 @@ test_view::outcome test_view::run_step() {
 std::vector<test_view::output> test_view::step(const std::vector<std::string>& tables) {
     has_work_ = false;
     auto done = set_tables(tables);
+    if (done) done = inspect(std::exchange(definitions_, {}));
     if (done) done = run_step();
     has_failed_ = !done;
     if (!done) out_ = {{input_.back().read, of_.describe(done.error().problem)}};

@@ -18,6 +18,8 @@ class test_view final : public verbs::local_run {
     test_view(const connect::pipeline::component& of, connect::data::arena& memory,
               std::int64_t clock_us);
 
+    // Gives a topic its types before its first record. Returns whether the transform reads it.
+    bool declare(const record& definition);
     // Keeps a copy for the next step, if the transform reads the topic. Offsets count from 0.
     void add(const record& next);
     // The next step closes all windows. A transform that got no record stays out of the test.
@@ -46,7 +48,8 @@ class test_view final : public verbs::local_run {
     connect::data::arena& memory_;
     std::int64_t clock_us_;
     std::vector<connect::data::partition_facts> facts_;
-    std::vector<kept_record> input_;  // of all topics, in the order of arrival
+    std::vector<kept_record> input_;   // of all topics, in the order of arrival
+    std::vector<record> definitions_;  // until the first step
     kept_record* current_ = nullptr;
     std::vector<output> out_;
     std::string blocked_;  // the row error that was reported last

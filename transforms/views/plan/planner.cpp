@@ -47,37 +47,6 @@ void warn_of_unused_options(plan& in) {
                       "stream, and no join of streams with a time bound");
 }
 
-const expression* guessed_division(const expression& of) {
-    const bool is_division = of.function != nullptr && of.function->name == "/";
-    if (is_division && of.is_type_guessed && of.type == sql::type{sql::type_id::numeric})
-        return &of;
-    for (const auto& each : of.arguments) {
-        if (const auto* found = guessed_division(each)) return found;
-    }
-    return nullptr;
-}
-
-// Integers divide otherwise than the numerics for which values without a type are taken.
-void warn_of_unknown_types(plan& in) {
-    const auto untyped = std::ranges::find_if(in.inputs, [](const input_use& each) {
-        return each.shape.kind == input_kind::empty && !each.shape.schema;
-    });
-    if (untyped == in.inputs.end() || in.inputs.size() < 2) return;
-    const auto check = [&](const expression& value) {
-        const auto* found = guessed_division(value);
-        if (found == nullptr) return;
-        in.state.row.warn(
-            found->at, fmt::format("\"{}\" has no types before its first record, so this division "
-                                   "keeps its fraction even for integers; cast its columns, or "
-                                   "set format = \"exact\" on its source",
-                                   untyped->shape.topic));
-    };
-    for (const auto& node : in.nodes) {
-        std::ranges::for_each(node.conditions, check);
-        std::ranges::for_each(node.assignments, check, &assignment::value);
-    }
-}
-
 // Binds all statements first, because a topic is a stream if any statement reads its _op.
 result<void> add_statements(plan& into, std::span<const sql::select_statement> statements) {
     std::vector<planned_select> selects;
@@ -97,7 +66,6 @@ result<void> add_statements(plan& into, std::span<const sql::select_statement> s
     if (done) done = derive_needs(into);
     if (done) done = check_partition_columns(into);
     if (done) warn_of_unused_options(into);
-    if (done) warn_of_unknown_types(into);
     return done;
 }
 
