@@ -268,6 +268,15 @@ def timestamp_of_connect_is_an_instant(files):
 
 
 @full_scenario
+def column_that_gets_another_type(files):
+    files.source("create table t(id int primary key, d date); insert into t values (1, '2026-01-02')")
+    files.capture()
+    files.rows("shop.public.t", 1)
+    files.source("alter table t alter d type timestamp; insert into t values (2, '2026-01-03')")
+    files.until(lambda: '"d" is now timestamp' in files.weir.log(), "the warning")
+
+
+@full_scenario
 def directory_with_the_name_of_a_column(files):
     files.logs({"schema": "dt date", "path": "{directory}/out/DT=x/{partition}-{offset}.parquet"})
     files.produce({"dt": "2019-05-06"})

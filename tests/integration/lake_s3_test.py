@@ -12,6 +12,7 @@ from lake_pipeline import NAMES, decoded, main
 
 # isort: split
 import object_store
+from confluent_kafka.admin import NewTopic
 from http_stub import Reply, self_signed
 from object_store import error, step_of
 from pipeline_process import weir
@@ -189,6 +190,13 @@ def other_local_zone_after_a_crash(lake):
     lake.weir = lake.pipeline(TZ="UTC")
     edit_that_moves_records_after_a_crash(lake, options={"timezone": "local"}, edit={},
                                           successor=lake.pipeline(TZ="America/New_York"))
+
+
+@full_scenario
+def two_topics_in_one_directory(lake):
+    lake.admin.create_topics([NewTopic("events2", 1, 1)])["events2"].result()
+    lake.start({"from": ["events", "events2"], "path": lake.weir.path("out/{partition}-{offset}")})
+    lake.until(lambda: "put {topic} into path" in lake.weir.log(), "the failure")
 
 
 @full_scenario

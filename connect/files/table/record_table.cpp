@@ -291,6 +291,7 @@ record_table::columns_pointer record_table::columns_for(const weir_record& recor
         // The first complete row has the columns in their true order.
         if (!is_first_row) std::swap(layout, earlier);
         layout.add_all(earlier);
+        warn_of_text_columns(earlier, layout);
     }
     shared = std::make_shared<file_columns>(std::move(layout));
     shared->is_guess = is_guess;
@@ -321,6 +322,19 @@ record_table::row_plan& record_table::plan_for(const record_shape& shape, file_c
     if (shape.kind == record_kind::text && layout.has_members() && lacks("message"))
         plan.refusal = "the value is not a JSON object, and schema has no column message or _value";
     return plan;
+}
+
+// `merged` has the columns of `part` and those of other records.
+void record_table::warn_of_text_columns(const table_layout& part, const table_layout& merged) {
+    for (const auto& each : part.columns) {
+        const auto now = std::ranges::find(merged.columns, each.name, &column::name);
+        if (now == merged.columns.end() || now->kind != column_kind::string ||
+            each.kind == column_kind::string || each.kind == column_kind::json)
+            continue;
+        warn("text " + each.name,
+             "column " + base::json::quoted(each.name) + " is now " + type_name(each) +
+                 ", but has had another type, so it is written as text until the task restarts");
+    }
 }
 
 void record_table::warn_of_names(const table_layout& layout) {

@@ -78,6 +78,7 @@ class record_table {
     bool hides_unchanged(const table_layout& layout);
     bool hides_delete(const weir_record& record, const record_shape& shape,
                       const table_layout& layout);
+    void warn_of_text_columns(const table_layout& part, const table_layout& merged);
     void warn_of_names(const table_layout& layout);
     void warn_of_record(const weir_record& record, const row_plan& plan);
     void compare_with_key(const weir_record& record, const weir_value& row, const row_plan& plan);

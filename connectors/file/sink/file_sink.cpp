@@ -137,6 +137,12 @@ file_sink::partition* file_sink::add_partition(std::unique_ptr<partition> made) 
 
 result<file_sink::partition*> file_sink::take_partition(const weir_partition& given) {
     auto made = make_partition(given);
+    // They would share an index, so the task would wait for its own lock.
+    for (const auto& [name, each] : partitions_) {
+        if (!made->files || options_.path.has_topic()) break;
+        if (each->number == made->number && each->topic != made->topic)
+            return std::unexpected(same_names(each->topic, made->topic));
+    }
     watch_.set_time(clock_());
     const auto opened = made->files ? open_store(*made, given.offset) : result<>{};
     if (!opened) return std::unexpected(opened.error());

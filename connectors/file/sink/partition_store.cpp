@@ -6,6 +6,11 @@
 
 namespace weir::connectors::file::sink {
 
+failure same_names(const std::string& topic, const std::string& other) {
+    return {"the files of topics " + topic + " and " + other +
+            " would have the same names: put {topic} into path"};
+}
+
 partition_store::partition_store(const sink_options& options, std::string directory,
                                  std::string topic, std::int32_t partition)
     : options_(options),
@@ -22,8 +27,7 @@ std::string partition_store::place_of(const finished_file& file) const {
 
 result<> partition_store::check_topic(const partition_index& found) const {
     if (found.topic.empty() || found.topic == topic_) return {};
-    return std::unexpected(failure{"the files of topics " + found.topic + " and " + topic_ +
-                                   " would have the same names: put {topic} into path"});
+    return std::unexpected(same_names(found.topic, topic_));
 }
 
 bool partition_store::adopt(partition_index& found, origin from) {

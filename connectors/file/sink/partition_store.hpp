@@ -15,6 +15,9 @@ namespace weir::connectors::file::sink {
 
 using namespace connect::files;
 
+// For two input topics and a path without {topic}.
+failure same_names(const std::string& topic, const std::string& other);
+
 class partition_store {
   public:
     virtual ~partition_store() = default;
