@@ -269,7 +269,8 @@ def timestamp_of_connect_is_an_instant(files):
 
 @full_scenario
 def column_that_gets_another_type(files):
-    files.source("create table t(id int primary key, d date); insert into t values (1, '2026-01-02')")
+    files.source("""create table t(id int primary key, d date);
+        insert into t values (1, '2026-01-02')""")
     files.capture()
     files.rows("shop.public.t", 1)
     files.source("alter table t alter d type timestamp; insert into t values (2, '2026-01-03')")

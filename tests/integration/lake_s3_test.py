@@ -202,7 +202,8 @@ def two_topics_in_one_directory(lake):
 @full_scenario
 def edit_of_the_key_after_a_crash(lake):
     edit_that_moves_records_after_a_crash(lake, "{key}", {"smt": [
-        {"type": "ValueToKey", "fields": "tenant"}, {"type": "ExtractField$Key", "field": "tenant"}]})
+        {"type": "ValueToKey", "fields": "tenant"},
+        {"type": "ExtractField$Key", "field": "tenant"}]})
 
 
 @scenario

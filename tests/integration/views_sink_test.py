@@ -93,7 +93,8 @@ def views_of_the_shop(views):
 @scenario
 def empty_table_has_the_types_of_its_definition(views):
     views.capture["format"] = "exact"
-    views.source("""create table invoice(id int primary key, n int); insert into invoice values (1, 7);
+    views.source("""create table invoice(id int primary key, n int);
+        insert into invoice values (1, 7);
         create table pay(id int primary key, invoice int, n int, at timestamptz(3))""")
     views.add("boxes", "_key", """select i.id, (i.n - coalesce(sum(p.n), 0)) / 2 as n, max(at) as at
         from invoice i left join pay p on p.invoice = i.id group by i.id, i.n""")
@@ -109,7 +110,8 @@ def empty_table_has_the_types_of_its_definition(views):
 @full_scenario
 def warnings_about_unknown_and_padded_types(views):
     views.source("""create table invoice(id int primary key, n int, code char(3), other varchar(3));
-        insert into invoice values (1, 8, 'us', 'eu'); create table pay(id int primary key, n int)""")
+        insert into invoice values (1, 8, 'us', 'eu');
+        create table pay(id int primary key, n int)""")
     views.add("boxes", "id", """select i.id, (i.n - coalesce(p.n, 0)) / 2 as n
         from invoice i left join pay p on p.id = i.id""")
     views.add("codes", "_key", "select code from invoice except select other from invoice")

@@ -29,9 +29,9 @@ int version_for(const sink_options& options) {
 
 // Returns the text that it has applied. A pattern passes over the tables that it does not fit.
 // `moved` has the fields of that text, after changes of their columns.
-result<std::string> apply_partitioning(run_context& context, const table_name& name,
-                                       table_format& to,
-                                       std::optional<std::vector<partition_field>> moved = {}) {
+result<std::string> apply_partitioning(
+    run_context& context, const table_name& name, table_format& to,
+    const std::optional<std::vector<partition_field>>& moved = {}) {
     const auto* entry = context.options.partitioning_of(name);
     auto text = entry == nullptr ? "" : entry->second;
     const auto done = set_partitioning(to, moved.value_or(parse_partition_by(text).value()));
