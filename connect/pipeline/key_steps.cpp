@@ -55,7 +55,8 @@ std::string checksum_of(const std::string& text) {
 
 using step_test = bool (*)(const data::transform_step&);
 
-// Of the steps that pass `counts`, and of all before one that `reads_value`.
+// Returns a checksum of the steps that `counts` selects. If such a step reads the record's value,
+// the checksum also covers all earlier steps, because they can change that value.
 std::string checksum_of_steps(std::span<const data::transform_step> steps, step_test counts,
                               step_test reads_value) {
     std::string text;

@@ -41,9 +41,10 @@ std::string unselected_key_types(const sql::decoded_record& record, const data::
         const auto name = data::text(key.of.items[2 * at]);
         const auto& all = record.schema->columns;
         const auto column = std::ranges::find(all, name, &data::typed_column::name);
-        if (column == all.end()) return {};
+        const auto* found = data::find_field(*record.row, name);
+        if (column == all.end() || found == nullptr) return {};
         // A key that a stateless transform has inherited may be that of a captured table.
-        const auto& value = *data::find_field(*record.row, name);
+        const auto& value = *found;
         const auto& member = key.of.items[2 * at + 1];
         const bool are_numbers = value.kind == WEIR_JSON && member.kind == WEIR_JSON;
         if (!are_numbers && column->type.is != data::encoding::json && !data::equal(value, member))

@@ -28,7 +28,7 @@ bool is_unwrapped_row(const sql::decoded_record& of, data::unwrapping known) {
            (of.has_types_header && of.schema->role == data::record_role::captured);
 }
 
-// The rows of a typed input meet the nulls of one whose types are only guessed.
+// Warns if the SQL combines typed rows with an empty input, whose column types it must guess.
 [[gnu::cold]] void warn_of_unknown_types(view_state& state, const plan& of) {
     const auto has_typed_rows = [](const input_use& each) {
         return each.shape.kind != input_kind::empty && each.shape.schema;
