@@ -6,7 +6,8 @@ find_package(Threads REQUIRED)
 
 weir_connector(postgres
   database/connection.cpp database/replication.cpp sink/record_router.cpp sink/row_mapping.cpp
-  sink/row_parameters.cpp sink/sink.cpp sink/table_set.cpp sink/table_writer.cpp sink/value_text.cpp
+  sink/row_parameters.cpp sink/sink.cpp sink/table_set.cpp
+  sink/namesakes.cpp sink/table_writer.cpp sink/value_text.cpp
   source/dialect.cpp source/exact/exact_events.cpp source/pgoutput/decoder.cpp
   source/pgoutput/relation_cache.cpp source/position_writer.cpp source/snapshot/backfill.cpp
   source/snapshot/block_queue.cpp source/snapshot/chunk_reader.cpp source/snapshot/copy_text.cpp

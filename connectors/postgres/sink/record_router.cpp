@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "connect/data/reload_headers.hpp"
+#include "connectors/postgres/sink/namesakes.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -119,6 +120,7 @@ database_result<void> record_router::add_event(const weir_record& record, std::s
     if (auto released = release(topic); !released) return released;
     if (!feed) return std::unexpected(feed.error());
     const routed input{record, index, **feed};
+    if (auto done = follow_format(tables_, input.feed, record.timestamp_ms); !done) return done;
     if (op == 'r' && !has_header(record, data::partial_load_header)) {
         auto noted = tables_.notes().note_loaded_row(*input.feed.noted, record.timestamp_ms);
         if (noted) noted = clearing_.begin_load(input.feed);
@@ -242,6 +244,23 @@ void record_router::note_keyless_rows(const routed& input, const std::vector<std
     tables_.notes().note_keyless_row(*feed.noted, std::move(row), input.record.timestamp_ms);
 }
 
+// Two keys become equal only if one has NUL where the other has U+FFFD.
+void record_router::note_key_text(const routed& input, sink_row row,
+                                  const std::vector<std::size_t>& key) {
+    constexpr std::string_view replacement = "\xef\xbf\xbd";
+    const auto may_differ = [&](std::size_t each) {
+        return row[each].is == cell_state::text && row[each].text().contains(replacement);
+    };
+    if (!input.feed.noted->is_copy || std::ranges::none_of(key, may_differ)) return;
+    for (const auto& each : data::items(row_form(input.record.key).row())) {
+        if (each.kind != WEIR_STRING) continue;
+        if (data::text(each).contains('\0'))
+            tables_.notes().set(*input.feed.noted, &table_note::has_nul_key);
+        if (data::text(each).contains(replacement))
+            tables_.notes().set(*input.feed.noted, &table_note::has_fffd_key);
+    }
+}
+
 database_result<void> record_router::add_row(const routed& input, const weir_record* moved_from) {
     const row_form value(input.record.value);
     if (data::is_null(value.row())) return bad_record("the event has no row");
@@ -256,6 +275,7 @@ database_result<void> record_router::add_row(const routed& input, const weir_rec
     const bool is_literal = options_.placeholder == "" && !value.is_event() && !value.is_captured();
     const auto row = mapping.row_of(input.record, (is_update || may_update) && !is_literal, tools_);
     if (!row) return bad_record(row.error());
+    note_key_text(input, *row, key);
     if (value.is_text() && tables_.tolerates() && !mapping.takes_text())
         return bad_record(
             std::string("the value is not a JSON object, and the table has no column message") +

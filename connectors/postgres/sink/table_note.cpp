@@ -176,6 +176,9 @@ table_note table_note::from_json(const std::string& text) {
     out.was_left = from["left"].is_true();
     out.former_sink = from["former_sink"].string();
     out.difference = from["difference"].string();
+    out.has_nul_key = from["nul_key"].is_true();
+    out.has_fffd_key = from["fffd_key"].is_true();
+    out.superseded_ms = from["superseded_ms"].integer().value_or(0);
     read_schema_notes(from, out);
     if (!from["other_writers"].is_object()) return out;
     out.other_writers.emplace();
@@ -215,6 +218,9 @@ std::string table_note::json() const {
     if (was_left) out.set("left", true);
     if (!former_sink.empty()) out.set("former_sink", former_sink);
     if (!difference.empty()) out.set("difference", difference);
+    if (has_nul_key) out.set("nul_key", true);
+    if (has_fffd_key) out.set("fffd_key", true);
+    if (superseded_ms != 0) out.set("superseded_ms", superseded_ms);
     write_schema_notes(*this, out);
     if (other_writers) {
         auto writers = base::json::value::object();
@@ -241,6 +247,15 @@ std::string skipped_data(const stored_table& feed, const table_note& note,
     const auto table = "table " + feed.target.text();
     const auto reset = "run `weir reset " + options.name + "`";
     if (auto text = clear_values_problem(feed, note, options); !text.empty()) return text;
+    if (note.superseded_ms != 0 && note.has_rows && is_copy(feed, note, options))
+        return table + " gets no more changes, because the events of topic " + feed.topic +
+               " have changed their format and go to another table; run: DROP TABLE " +
+               feed.target.quoted();
+    if (note.has_nul_key && note.has_fffd_key)
+        return table +
+               " may have one row for two of its source, because it stores NUL as U+FFFD and its "
+               "keys have had both; correct those keys, delete the topic " +
+               feed.topic + ", reset its writer, and then " + reset;
     if (note.has_former_rows && note.was_filled && options.deletes)
         return table + " had rows before its first load, and topic " + feed.topic +
                " has not written all of them again, so the source may lack them; " + reset +

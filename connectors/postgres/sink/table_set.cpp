@@ -7,6 +7,7 @@
 #include "connectors/postgres/sink/column_history.hpp"
 #include "connectors/postgres/sink/evolution.hpp"
 #include "connectors/postgres/sink/field_lists.hpp"
+#include "connectors/postgres/sink/namesakes.hpp"
 #include "connectors/postgres/sink/type_checks.hpp"
 
 namespace weir::connectors::postgres {
@@ -142,28 +143,6 @@ table_feed& table_set::add_feed(stored_table stored, bool has_events) {
     return feed;
 }
 
-// Debezium's events of MySQL name no schema, so the tables of all databases go to one.
-void table_set::report_namesakes(table_feed& feed) {
-    const auto& stored = feed.stored;
-    for (const auto& each : feeds_of(stored.topic)) {
-        if (each.has_events && each.stored.source.table == stored.source.table &&
-            each.stored.source.schema.empty() != stored.source.schema.empty() &&
-            each.table != feed.table)
-            host_.warn("the events of topic " + stored.topic + " have changed their format, so " +
-                       stored.target.text() + " gets them in place of " + each.table->name.text());
-    }
-    if (!is_shared(feed)) return;
-    host_.warn("several source tables or topics write to table " + stored.target.text() +
-               ", so rows with the same key overwrite each other, and columns are only added");
-    if (!options_.has_default_table || !stored.source.schema.empty() || !feed.noted->is_copy)
-        return;
-    notes_.note_difference(
-        *feed.noted,
-        "topic " + stored.topic + " shares table " + stored.target.text() +
-            " with another one, so rows with the same key overwrite each other; "
-            "set table = \"{topic}\" to separate them, or \"{table}\" to merge them, ");
-}
-
 database_result<table_feed*> table_set::feed_for(const record_origin& origin, bool has_events) {
     table_feed* feed = nullptr;
     for (auto& each : feeds_of(origin.topic)) {
@@ -184,7 +163,7 @@ database_result<table_feed*> table_set::feed_for(const record_origin& origin, bo
                          has_events);
     }
     if (auto found = find_note(*feed); !found) return std::unexpected(found.error());
-    if (is_added && has_events) report_namesakes(*feed);
+    if (is_added && has_events) report_shared_table(*this, *feed);
     if (auto done = refresh(*feed->table); !done) return std::unexpected(done.error());
     return feed;
 }

@@ -35,7 +35,8 @@ struct table_feed {
     const weir_schema* last_schema = nullptr;     // for tombstones, which have no types
     std::map<std::string, std::string> defaults;  // the first one of each field in this task
     later_columns later;
-    bool has_definition = false;  // from a record of this task
+    std::int64_t last_event_ms = 0;  // the latest time of its events in this task
+    bool has_definition = false;     // from a record of this task
     bool has_events = false;
     bool has_warned = false;
     bool awaits_truncate = false;  // until its definition or its next row, at most for 10 s
@@ -129,7 +130,6 @@ class table_set {
 
   private:
     table_feed& add_feed(stored_table stored, bool has_events);
-    void report_namesakes(table_feed& feed);
     bool may_have_other_parent(const table_outline& partition);
     database_result<std::optional<target_table>> parent_for(const table_outline& outline);
     database_result<bool> has_only_own_rows(const sink_table& table);

@@ -1,0 +1,53 @@
+#include "connectors/postgres/sink/namesakes.hpp"
+
+#include <algorithm>
+
+namespace weir::connectors::postgres {
+namespace {
+
+bool has_other_format(const table_feed& feed, const table_feed& other) {
+    const auto& source = feed.stored.source;
+    return other.has_events && other.stored.source.table == source.table &&
+           other.stored.source.schema.empty() != source.schema.empty() && other.table != feed.table;
+}
+
+void set_superseded(table_notes& notes, table_feed& feed, std::int64_t time_ms) {
+    auto& known = feed.noted->note.superseded_ms;
+    if ((known == 0) == (time_ms == 0)) return;
+    known = time_ms;
+    notes.note_change(*feed.noted);
+}
+
+}  // namespace
+
+void report_shared_table(table_set& tables, table_feed& feed) {
+    const auto& stored = feed.stored;
+    if (!tables.is_shared(feed)) return;
+    tables.warn_once(
+        "several source tables or topics write to table " + stored.target.text() +
+        ", so rows with the same key overwrite each other, and columns are only added");
+    if (!tables.options().has_default_table || !stored.source.schema.empty() ||
+        !feed.noted->is_copy)
+        return;
+    tables.notes().note_difference(
+        *feed.noted,
+        "topic " + stored.topic + " shares table " + stored.target.text() +
+            " with another one, so rows with the same key overwrite each other; "
+            "set table = \"{topic}\" to separate them, or \"{table}\" to merge them, ");
+}
+
+// Events of the former format may arrive later from other partitions, so their times decide.
+database_result<void> follow_format(table_set& tables, table_feed& feed, std::int64_t record_ms) {
+    feed.last_event_ms = std::max(feed.last_event_ms, record_ms);
+    for (auto& other : tables.feeds_of(feed.stored.topic)) {
+        if (!has_other_format(feed, other)) continue;
+        if (auto found = tables.find_note(other); !found) return found;
+        const auto other_ms = std::max(other.last_event_ms, feed.noted->note.superseded_ms);
+        const bool is_later = feed.last_event_ms >= other_ms;
+        set_superseded(tables.notes(), feed, is_later ? 0 : other_ms);
+        set_superseded(tables.notes(), other, is_later ? feed.last_event_ms : 0);
+    }
+    return {};
+}
+
+}  // namespace weir::connectors::postgres

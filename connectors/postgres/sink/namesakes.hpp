@@ -1,0 +1,15 @@
+// namesakes: Debezium's events of MySQL name no schema. So the tables of several databases may meet
+// in one copy, and an edit of the source's format moves a table to another copy.
+#pragma once
+
+#include "connectors/postgres/sink/table_set.hpp"
+
+namespace weir::connectors::postgres {
+
+// For a new feed of events: reports that other topics write its table too.
+void report_shared_table(table_set& tables, table_feed& feed);
+
+// For an event of the feed: notes which of its table's copies no longer gets the changes.
+database_result<void> follow_format(table_set& tables, table_feed& feed, std::int64_t record_ms);
+
+}  // namespace weir::connectors::postgres
