@@ -521,6 +521,18 @@ def other_topic_names_do_not_take_a_mask_off(sync):
 
 
 @full_scenario
+def mask_that_a_filter_keeps_from_streamed_rows_is_a_problem(sync):
+    only_low = {"snapshot.filter": {"public.items": "id < 9"}}
+    start(sync, only_low, EVOLVING)
+    sync.apply("items", "insert into items values (10, 7)")
+    edit(sync, only_low | {"columns.mask": ["public.items.n"]}, EVOLVING)
+    problem(sync, "shop", "public.items had to be read again.*filter")
+    reset(sync, "shop")
+    sync.expect("select id from items", 1, 2, 3)
+    sync.until(lambda: not sync.weir.trace("shop"), "no problem")
+
+
+@full_scenario
 def plan_says_that_snapshot_options_start_no_snapshot(sync):
     start_rows(sync, {"snapshot.filter": {"public.items": "id < 9"}}, {})
     assert "public.items that the former" in effects(sync, sync.components(source=PLAIN))["shop"]

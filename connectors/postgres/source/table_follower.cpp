@@ -169,6 +169,10 @@ void table_follower::begin_backfill() {
     if (task_.exact) task_.exact->queued(owed);
     for (const auto& [name, needs_reset] : owed.unrepaired)
         flaws_.note_unrepaired(name, needs_reset);
+    if (!owed.filtered_repair.empty())
+        flaws_.note_flaw("the rows of " + owed.filtered_repair +
+                         " had to be read again, but the snapshot's filter may skip rows that its "
+                         "topic has");
     if (!owed.keeps_clear_rows.empty())
         flaws_.note_flaw(
             "the earlier records of " + owed.keeps_clear_rows +

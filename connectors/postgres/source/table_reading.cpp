@@ -149,6 +149,11 @@ owed_tables find_owed_rows(const source_settings& settings, const opened_stream&
         const relation of = {.schema = std::string(schema), .table = std::string(table)};
         return text_for(wanted.statements, of) != nullptr;
     };
+    history.is_filtered = [&](std::string_view schema, std::string_view table) {
+        const relation of = {.schema = std::string(schema), .table = std::string(table)};
+        return earlier.reports_unrepaired && (text_for(wanted.filters, of) != nullptr ||
+                                              text_for(wanted.statements, of) != nullptr);
+    };
     history.uses_table_key = [&](const relation& of) {
         return std::ranges::is_permutation(record_key(of, settings.events), of.key);
     };

@@ -117,6 +117,9 @@ class comparison {
             out_.unrepaired[now.name] |=
                 needs_more_than_read(*each.table, before != nullptr ? *before : now, *drift);
         if (drift && drift->keeps_clear_rows && is_wanted) out_.keeps_clear_rows = now.name;
+        if (drift && drift->needs_read && is_wanted && history_.repairs && history_.is_filtered &&
+            history_.is_filtered(each.named->of.schema, each.named->of.table))
+            out_.filtered_repair = now.name;
         // Only a truncate event removes the rows that were deleted meanwhile.
         if (drift && before != nullptr && is_wanted && !history_.truncates &&
             lacks_deletes({*before, now}))

@@ -37,6 +37,7 @@ struct capture_history {
     bool can_read = true;               // beside a stream: from Postgres 14 on
     table_choice only;                  // whose rows are wanted; empty: all
     table_choice by_statement;          // read by a SELECT of the user's; empty: none
+    table_choice is_filtered = {};      // by snapshot.filter or such a SELECT; empty: none
     bool repairs = true;                // rows that changed without events are read again
     bool repairs_rules = false;         // so are those of a table whose column rules have changed
     std::function<bool(const relation&, const column&)> keep = {};  // empty: all columns
@@ -72,6 +73,8 @@ struct owed_tables {
     std::map<std::string, bool> unrepaired;
     // A table whose column rules have changed, and whose rows a back-fill would not replace.
     std::string keeps_clear_rows;
+    // A table whose repair is filtered, although its topic may have rows outside the filter.
+    std::string filtered_repair;
 };
 // `now` says when and by which filter `all` was listed; its tables are not used.
 owed_tables find_owed(const std::vector<table_facts>& all, bool via_root, known_tables now,
