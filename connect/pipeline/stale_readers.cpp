@@ -229,6 +229,18 @@ bool has_unwrapped_rows(const component_list& all, std::string topic) {
     return false;
 }
 
+bool has_same_server(const component& one, const component& other) {
+    const auto address_of = [](const component& source) {
+        std::string out;
+        for (const auto* option : {"dsn", "database.hostname", "database.port"}) {
+            if (const auto* found = source.settings.find(option))
+                out.append(found->text).append(":").append(std::to_string(found->integer));
+        }
+        return out;
+    };
+    return address_of(one) == address_of(other);
+}
+
 }  // namespace
 
 bool reads(const component& reader, const std::string& input, const std::string& topic) {
@@ -302,8 +314,9 @@ topic_users users_of(const component_list& all, const component& source, const s
         const bool is_alike = each->type == source.type ||
                               (each->traits.captures_database && source.traits.captures_database);
         if (each != &source && each->kind == source.kind && is_alike && may_write(*each, topic))
-            out.sources.push_back(
-                {each->name, each->state_name(), each->settings.text("format") == "exact"});
+            out.sources.push_back({each->name, each->state_name(),
+                                   each->settings.text("format") == "exact",
+                                   has_same_server(*each, source)});
         out.has_stateful_writer |= each->is_stateful && may_write(*each, topic);
         for (const auto& input : each->from) {
             if (!reads(*each, input, topic)) continue;

@@ -23,6 +23,7 @@ weir_library(weir_worker cuts/cut_input.cpp cuts/queued_message.cpp sink/cut_sin
        sink/sink_group.cpp sink/sink_origin.cpp sink/step_warnings.cpp
        source/captured_topics.cpp source/key_notations.cpp
        source/signal_topic.cpp source/takeover_keys.cpp source/truncate_watch.cpp
+       source/twin_watch.cpp
        task/memory_budget.cpp task/ownership.cpp task/record_tools.cpp task/registry_wait.cpp
        task/snapshot_calls.cpp task/state_owner.cpp task/task_figures.cpp task/task_memory.cpp
        task/task_setup.cpp topics/delivery_marks.cpp topics/given_offsets.cpp

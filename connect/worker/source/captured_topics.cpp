@@ -115,6 +115,7 @@ void captured_topics::check_ids() {
     if (!is_due) return;
     check_at_ms_ = base::steady_ms() + topic_check_interval_ms;
     truncates_.check();
+    if (keeps_tables(*setup_.component)) twins_.check();
     find_stale_reader(ledger_.topics(false));
     auto topics =
         keeps_tables(*setup_.component) ? ledger_.topics(true) : ledger_.superseded_topics();
@@ -266,6 +267,8 @@ void captured_topics::describe_problem() {
             "accept those rows, run it once with on_difference = \"accept\"",
             ledger_.inherited_topic(),
             drops_truncates(source) ? "stop the source, delete its topics and " : "", source.name);
+    } else if (!twins_.problem().empty()) {
+        problem_ = twins_.problem();
     } else {
         problem_ = truncates_.problem().empty() ? stale_reader_ : truncates_.problem();
     }

@@ -9,6 +9,7 @@
 #include "connect/worker/cuts/cut_writer.hpp"
 #include "connect/worker/source/record_encoder.hpp"
 #include "connect/worker/source/truncate_watch.hpp"
+#include "connect/worker/source/twin_watch.hpp"
 #include "connect/worker/topics/topic_ids.hpp"
 
 namespace weir::connect::worker {
@@ -74,6 +75,7 @@ class captured_topics {
     core::topic_list wanted_;
     core::table_topics ledger_;
     truncate_watch truncates_;
+    twin_watch twins_{setup_, ledger_};
     side_question<topic_ids> question_;
     bool has_table_list_ = false;
     bool has_listed_changes_ = false;
