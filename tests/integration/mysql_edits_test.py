@@ -1,7 +1,8 @@
 """Goal: the options that choose tables, rows and keys, and their edits, leave a right copy or a
 problem. Method: compare the copy in Postgres with the server, and read /health."""
 from mysql_pipeline import ITEMS, main, only_on
-from sync_edits import reset
+from postgres_capture import component
+from sync_edits import problem, reset
 from sync_pair import EVOLVING, scenario
 
 
@@ -53,13 +54,16 @@ def a_table_that_may_not_be_read_again_keeps_its_copy(shop):
 def a_delete_under_another_format_reaches_the_copy(shop):
     shop.source(ITEMS)
     shop.start_copy("items")
-    for name, row in ("debezium", 1), ("exact", 2):
+    for name, row, left in ("debezium", 1, "shop"), ("exact", 2, "public"):
         shop.capture = {"format": name}
         shop.restart()
         shop.source(f"delete from items where id = {row}")
         shop.settle()
         assert not shop.source_problems()
+        problem(shop, "copy", f"table {left}.(items|marks) gets no more changes")
     shop.equal("items")
+    shop.target("drop table public.items, public.marks")
+    shop.until(lambda: not shop.weir.trace("copy"), "the problem has ended")
 
 
 @scenario
@@ -187,6 +191,75 @@ def a_topic_with_the_rows_of_a_former_table_is_a_problem(shop):
     reset(shop, "shop")
     shop.until(lambda: shop.events("items", "t"), "a truncate event")
     shop.until(lambda: "has a topic with" not in shop.source_problems(), "the problem has ended")
+
+
+@scenario
+def a_table_in_the_topic_of_a_dropped_one_is_a_problem(shop):
+    shop.source("create table `a b`(id int primary key); insert into `a b` values (1)")
+    shop.start_copy("a b")
+    shop.source("drop table `a b`; create table a_b(id int primary key)")
+    shop.reports("shop.a_b has a topic with rows of shop.a b", "weir reset")
+    reset(shop, "shop")
+    shop.until(lambda: shop.events("a_b", "t"), "a truncate event")
+    shop.until(lambda: "has a topic with" not in shop.source_problems(), "the problem has ended")
+
+
+@scenario
+def two_databases_whose_names_give_one_topic_are_a_problem(shop):
+    shop.cleanup.callback(shop.server.sql, "drop database t_1; drop database `t$1`")
+    shop.source("create database t_1; create table t_1.items(id int primary key)")
+    shop.capture = {"tables": ["t*.items", "shop.marks"]}
+    shop.run()
+    shop.settle()
+    shop.source("create database `t$1`; create table `t$1`.items like t_1.items")
+    shop.reports("share the topic")
+
+
+@scenario
+def two_sources_that_write_one_table_to_one_topic_are_a_problem(shop):
+    def twin(tables):
+        return component("source", "twin", {"dsn": shop.server.dsn(), "format": "exact",
+                                            "topic.prefix": "shop", "tables": tables}, "mysql")
+    shop.source("create table other(n int)")
+    shop.capture = {"tables": ["marks", "log"]}
+    shop.more = twin(["other", "log"])
+    shop.run()
+    shop.settle()
+    shop.source("create table log(n int)")
+    shop.reports("source.twin writes the same table to the topic shop.shop.log")
+    shop.more = twin(["other"])
+    shop.run()
+    shop.until(lambda: not shop.source_problems(), "the problem has ended")
+
+
+@scenario
+def a_step_that_may_drop_the_truncate_of_a_repair_is_a_problem(shop):
+    shop.source(ITEMS)
+    shop.capture = {"smt": [{"type": "Filter$Value", "filter.type": "exclude",
+                             "filter.condition": "$[?(@.op == 't')]",
+                             "missing.or.null.behavior": "exclude"}]}
+    shop.start_copy("items")
+    assert not shop.source_problems()
+    shop.source("alter table items modify id varchar(9)")
+    shop.reports("shop.items", "may drop its truncate events")
+    shop.capture = {}
+    shop.restart()
+    shop.equal("items")
+    shop.until(lambda: not shop.source_problems(), "the problem has ended")
+
+
+@scenario
+@only_on("mariadb")
+def a_filter_that_follows_the_truncate_of_a_repair_is_a_problem(shop):
+    shop.source(ITEMS)
+    shop.start_copy("items")
+    shop.source("lock tables items write; alter ignore table items add unique(n)")
+    shop.settle()
+    shop.weir.stop()
+    shop.source("unlock tables")
+    shop.capture = {"snapshot.filter": {"shop.items": "id > 1"}}
+    shop.run()
+    shop.reports("shop.items", "snapshot.filter")
 
 
 @scenario

@@ -143,6 +143,18 @@ def a_former_primary_is_writable_again(shop):
 
 
 @full_scenario
+def a_former_primary_that_stays_writable_is_a_problem(shop):
+    primary, replica = start_pair(shop)
+    replica.promote()
+    shop.use(replica)
+    insert(shop, 5)
+    shop.reports(f"{replica.port} is writable too")
+    primary.sql("set global read_only = 1")
+    delivered_once(shop, 5)
+    shop.until(lambda: not shop.source_problems(), "the problem has ended")
+
+
+@full_scenario
 def a_stopped_replica_is_a_problem(shop):
     primary, replica = start_pair(shop)
     primary.sql("set global read_only = 1")
@@ -208,6 +220,12 @@ def a_member_that_leaves_its_group_is_a_problem(shop):
     assert "is a replica" in shop.verb("cutover", 2)
     member.sql("stop group_replication")
     shop.reports("not online in its replication group")
+    member.sql("start group_replication")
+    shop.until(lambda: not shop.source_problems(), "the member is online again")
+    shop.source.close()
+    primary.kill()
+    shop.reports("cannot reach most members")
+    primary.start()
 
 
 @full_scenario

@@ -215,4 +215,29 @@ def a_mask_follows_a_partition_that_becomes_a_table(shop):
     shop.expect("select id, email from shop.archive", (1, "****"))
 
 
+@scenario
+def a_clear_column_that_takes_the_rules_name_is_a_problem(shop):
+    start_masked(shop)
+    shop.source("""alter table users add next varchar(40); update users set next = email;
+        alter table users drop email, rename column next to email""")
+    shop.reports("a rule hides shop.users.email", "in clear as shop.users.next")
+
+
+@scenario
+def a_clear_table_that_takes_the_rules_name_is_a_problem(shop):
+    start_masked(shop)
+    shop.source("""create table next(id int primary key, email varchar(40));
+        insert into next select * from users; drop table users; rename table next to users""")
+    shop.reports("a rule hides shop.users.email", "in clear as shop.next.email")
+
+
+@scenario
+@only_on("mariadb")
+def a_mask_follows_a_table_that_is_named_with_a_leading_dot(shop):
+    start_masked(shop)
+    shop.source(f"alter table .users {RENAME}, add email int")
+    stays_hidden(shop)
+    shop.apply("users", "truncate table .users")
+
+
 main()

@@ -1,12 +1,15 @@
 """Goal: cascades hold when the catalog is ahead of the stream, and unusual DDL or a replaced binlog
 leaves no wrong row. Method: compare the copy in Postgres with the server."""
+import contextlib
 import json
 import os
 import shutil
 import urllib.error
 
+import pymysql
 from mysql_pipeline import FAMILY, GATE, ITEMS, main, mysql_only, numbers, only_on
 from mysql_server import execute
+from sync_edits import problem
 from sync_pair import EVOLVING, scenario
 
 
@@ -468,6 +471,81 @@ def an_offset_that_cannot_work_is_refused(shop):
     refuses({**stored["offset"], "pos": 4}, "would have no effect")
     refuses({"file": file, "pos": -5}, "must be null")
     refuses({"file": file, "pos": 10 ** 9}, "ends before")
+
+
+@scenario
+def keys_with_nul_and_with_its_replacement_are_a_problem(shop):
+    shop.source("""create table words(id varchar(9) character set utf8mb4 collate utf8mb4_bin
+        primary key); insert into words values (_utf8mb4 x'610062')""")
+    shop.start_copy()
+    shop.expect("select id from shop.words", "a\ufffdb")
+    assert not shop.weir.trace("copy")
+    shop.source("insert into words values (_utf8mb4 x'61efbfbd62')")
+    problem(shop, "copy", "shop.words may have one row for two")
+
+
+@scenario
+def a_chosen_key_that_is_ambiguous_in_unicode_is_a_problem(shop):
+    for name in "known", "later":
+        shop.source(f"""create table {name}(id int primary key,
+            word varchar(9) character set cp932 not null unique)""")
+    shop.source("insert into known values (1, _cp932 x'8790')")
+    shop.capture = {"message.key.columns": "shop.known:word;shop.later:word"}
+    shop.start_copy()
+    shop.reports("shop.known", "Unicode")
+    shop.source("insert into later values (1, _cp932 x'8790')")
+    shop.reports("shop.later", "Unicode")
+
+
+@scenario
+def a_key_that_was_a_float_in_between_leaves_no_second_row(shop):
+    shop.source(ITEMS + "insert into items(id) values (16777217)")
+    shop.start_copy("items")
+    shop.weir.stop()
+    shop.source("alter table items modify id float; alter table items modify id int")
+    shop.run()
+    shop.equal("items")
+
+
+@scenario
+@only_on("mariadb")
+def an_alter_in_two_phases_counts_only_if_it_commits(shop):
+    shop.source(ITEMS)
+    shop.start_copy("items", **{"schema.evolution": "mirror"})
+    shop.source("update items set n = 1; set session binlog_alter_two_phase = 1")
+    with contextlib.suppress(pymysql.IntegrityError):
+        shop.source("alter table items add unique(n), rename to other")
+    shop.settle()
+    shop.expect("select count(*) > 0 from shop.marks", True)
+    shop.equal("items")
+    shop.apply("items", "alter table items add k int not null default 7, algorithm = copy")
+
+
+@scenario
+def a_type_that_the_copys_column_would_misread_is_a_problem(shop):
+    changes = {"a": ("text", "blob", "'abcd'"), "b": ("bigint", "datetime", "20240102030405")}
+    for name, (before, _, value) in changes.items():
+        shop.source(f"""create table {name}(id int primary key, x {before});
+            insert into {name} values (1, {value})""")
+    shop.capture = {"format": "debezium"}
+    shop.start_copy()
+    for name, (_, after, _) in changes.items():
+        shop.expect(f"select id from public.{name}", 1)
+        shop.source(f"alter table {name} modify x {after}")
+    problem(shop, "copy", "column x of table public.a .* alters its new values.*and 1 more tables")
+
+
+@scenario
+def a_key_with_another_schema_in_its_bytes_is_a_problem(shop):
+    shop.source(ITEMS)
+    shop.capture = {"format": "debezium", "key_converter": "json_schema"}
+    shop.run()
+    shop.await_events("items", 3)
+    shop.source("alter table items modify n bigint; insert into items(id) values (4)")
+    shop.await_events("items", 7)
+    assert not shop.source_problems()
+    shop.source("alter table items modify id bigint")
+    shop.reports("shop.items has another record key")
 
 
 main()

@@ -208,6 +208,7 @@ void assembler::begin(gtid_event first, const event& next) {
                       .server_id = next.server_id,
                       .begin = {file_, event_offset_}};
     current_.has_begun = first.opens_transaction;
+    current_.is_uncommitted_alter = first.is_uncommitted_alter;
     current_.events = first.opens_transaction ? 1 : 0;
     last_number_ = std::max(last_number_ + 1, 1U);
     current_.log = current_.part = last_number_;
@@ -218,6 +219,7 @@ result<> assembler::add_query(const event& next) {
     if (!query) return damaged(next);
     current_.facts.thread = query->thread;
     if (query->text == "BEGIN") return add_statement({verb::begin});
+    if (current_.is_uncommitted_alter) return add_statement({verb::other});
     const auto text = ask_.to_utf8(std::move(query->text), query->collation);
     if (!text) return pass(text);
     auto parsed = read_statement(token_reader(*text, query->sql_mode, query->database));

@@ -124,6 +124,7 @@ class assembler {
         transaction facts;
         std::uint32_t log = 0;   // its number in the transaction_log; 0: none is open
         bool has_begun = false;  // it ends with a commit, not with its first statement
+        bool is_uncommitted_alter = false;
         std::map<std::string, std::uint32_t> savepoints = {};
         std::uint32_t part = 0;    // of the log, since the last savepoint
         std::uint64_t events = 0;  // since its BEGIN

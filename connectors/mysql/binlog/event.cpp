@@ -78,6 +78,23 @@ void read_status(byte_reader from, query_event& into) {
     }
 }
 
+gtid_event read_domain_gtid(byte_reader& body, std::uint32_t server_id) {
+    constexpr unsigned standalone_flag = 1;
+    constexpr unsigned commit_id_flag = 2;
+    constexpr unsigned xa_flags = 64U | 128U;
+    constexpr unsigned start_or_rollback_alter_flags = 2U | 8U;
+    gtid_event out;
+    out.id.number = body.little(8);
+    out.id.domain = static_cast<std::uint32_t>(body.little(4));
+    out.id.server = server_id;
+    const unsigned flags = body.byte();
+    out.opens_transaction = (flags & standalone_flag) == 0;
+    if ((flags & commit_id_flag) != 0) body.take(8);
+    if ((flags & xa_flags) == 0 && !body.at_end())
+        out.is_uncommitted_alter = (body.byte() & start_or_rollback_alter_flags) != 0;
+    return out;
+}
+
 }  // namespace
 
 std::optional<event> read_event(std::string_view bytes) {
@@ -98,14 +115,10 @@ std::optional<event> read_event(std::string_view bytes) {
 }
 
 std::optional<gtid_event> read_gtid(const event& from) {
-    constexpr std::uint8_t standalone_flag = 1;
     byte_reader body(from.body);
     gtid_event out;
     if (from.type == event_type::domain_gtid) {
-        out.id.number = body.little(8);
-        out.id.domain = static_cast<std::uint32_t>(body.little(4));
-        out.id.server = from.server_id;
-        out.opens_transaction = (body.byte() & standalone_flag) == 0;
+        out = read_domain_gtid(body, from.server_id);
     } else if (from.type == event_type::tagged_gtid) {
         out = read_tagged_gtid(body);
     } else {

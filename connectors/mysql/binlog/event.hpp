@@ -80,6 +80,8 @@ struct gtid_event {
     gtid id;
     std::int64_t committed_us = 0;   // 0: not known
     bool opens_transaction = false;  // MariaDB writes no BEGIN
+    // With binlog_alter_two_phase, MariaDB also logs an ALTER when it starts and when it fails.
+    bool is_uncommitted_alter = false;
 };
 std::optional<gtid_event> read_gtid(const event& from);
 // MariaDB's list of the last transactions before this place of its binlog.

@@ -163,8 +163,7 @@ std::string_view row_cursor::read_string(std::size_t index) {
     }
     if (const auto* letters = layout_->charsets[index]) {
         const auto converted = letters->to_utf8(bytes, memory_);
-        if (converted.data() != bytes.data() &&
-            std::ranges::count(layout_->definition.key, index) > 0)
+        if (converted.data() != bytes.data() && std::ranges::count(layout_->record_key, index) > 0)
             has_ambiguous_key_ |= letters->is_ambiguous(bytes);
         return converted;
     }

@@ -31,6 +31,7 @@ struct row_layout {
     std::vector<mapped_column> stored;
     table_definition definition = {};           // of the first columns of `stored`
     std::vector<const charset*> charsets = {};  // for each of these; null unless it is text
+    std::vector<std::uint16_t> record_key = {};
 };
 
 class row_cursor {

@@ -43,6 +43,7 @@ bool has_ahead(token_reader tokens, std::string_view words) {
 }
 
 void read_modified_column(token_reader& tokens, statement& into) {
+    into.sets_only_integers &= tokens.is("tinyint smallint mediumint int integer bigint serial");
     into.renumbers |= has_ahead(tokens, "auto_increment serial");
     into.may_drop_rows |= has_ahead(tokens, "unique key check collate character charset");
     // The column may be part of the key.
@@ -146,9 +147,9 @@ void read_alter(token_reader& tokens, statement& into) {
     const bool ignores = tokens.accept("ignore");
     if (!tokens.accept("table")) return;
     tokens.skip("if exists");
+    into.is = verb::alter;
     add_table(tokens, into);
     if (into.tables.empty()) return;
-    into.is = verb::alter;
     if (ignores) into.effect = row_effect::replaces_rows;
     if (tokens.accept("wait")) tokens.take();
     tokens.accept("nowait");

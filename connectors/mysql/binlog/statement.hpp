@@ -61,6 +61,7 @@ struct statement {
     std::vector<cascading_key> foreign_keys = {};
     bool may_be_temporary = false;         // a temporary table may hide the named one
     bool is_strict = true;                 // by its sql_mode, so it fails if a value does not fit
+    bool sets_only_integers = true;        // as the types of its modified columns
     bool converts_text = false;            // to another character set, in all columns
     bool may_drop_rows = false;            // existing rows may not fit a new key or constraint
     std::optional<table_name> model = {};  // of CREATE TABLE ... LIKE

@@ -127,6 +127,7 @@ bool token_reader::find(std::string_view words) {
 
 std::optional<table_name> token_reader::take_table() {
     const auto is_name = [&] { return next_.is == kind::word || next_.is == kind::quoted_name; };
+    accept(".");  // MariaDB reads .t as a table of the default database
     if (!is_name()) return std::nullopt;
     auto first = take().text;
     if (!accept(".") || !is_name()) return table_name{std::string(database_), std::move(first)};

@@ -74,15 +74,17 @@ result<> read_group_facts(session& server, replica_state& into) {
         "'' AND @@global.read_only");
     if (!group || group->empty()) return group ? result<>() : pass(group);
     const auto online = server.query(
-        "SELECT 1 FROM performance_schema.replication_group_members WHERE MEMBER_ID = "
-        "@@server_uuid AND MEMBER_STATE = 'ONLINE'");
+        "SELECT 1 FROM performance_schema.replication_group_members "
+        "HAVING SUM(MEMBER_ID = @@server_uuid AND MEMBER_STATE = 'ONLINE') > 0 "
+        "AND SUM(MEMBER_STATE = 'UNREACHABLE') * 2 < COUNT(*)");
     if (!online && online.error().code != server_code::table_denied) return pass(online);
     if (online && !online->empty()) {
         into.is_applying = true;
         return {};
     }
     into.fault = server.address().text() +
-                 (online ? " is not online in its replication group, so it gets no changes"
+                 (online ? " is not online in its replication group, or cannot reach most members, "
+                           "so it gets no changes"
                          : " may have left its replication group; grant SELECT on "
                            "performance_schema.replication_group_members to the user");
     return {};

@@ -80,10 +80,7 @@ bool is_ahead(session& later, session& first) {
     const auto known = read_server_facts(first);
     // A host that still receives from a primary was not promoted, even if it has extra GTIDs.
     if (!other || !known || other->replica.is_receiving || known->end.gtids.empty()) return false;
-    return known->is_mariadb
-               ? other->history.contains(known->history) && !known->history.contains(other->history)
-               : other->end.gtids.contains(known->end.gtids) &&
-                     !known->end.gtids.contains(other->end.gtids);
+    return other->has_transactions_of(*known) && !known->has_transactions_of(*other);
 }
 
 }  // namespace

@@ -37,6 +37,9 @@ struct server_facts {
         return replica.progress;
     }
     bool is_galera() const { return variable("wsrep_on") == "ON"; }
+    bool has_transactions_of(const server_facts& other) const {
+        return is_mariadb ? history.contains(other.history) : end.gtids.contains(other.end.gtids);
+    }
     bool has_file(const std::string& name) const;
     // MySQL's server_uuid, or MariaDB's server_id with the name of a Galera node.
     std::string identity() const;

@@ -73,6 +73,7 @@ backfill::backfill(const tools& with, std::function<void()> on_chunk)
                .identity = with.task.facts.identity(),
                .has_gtids = with.task.facts.has_gtids(),
                .chunk_rows = with.task.settings.snapshot.chunk_rows,
+               .events = with.task.settings.events,
                .on_chunk = std::move(on_chunk)}) {}
 
 bool backfill::skips_changes(const table_state& table) const {

@@ -17,13 +17,6 @@ std::size_t chunk_bytes(const chunk& filled) {
     return filled.memory.used_bytes() + filled.cells.size() * sizeof(cdc::cell);
 }
 
-bool add_row(const row_query& query, std::span<const std::string_view> row, chunk& into) {
-    const auto width = query.definition().columns.size();
-    into.cells.resize(into.cells.size() + width);
-    into.has_ambiguous_key |= query.has_ambiguous_key(row);
-    return query.read_cells(row, std::span(into.cells).last(width), into.memory);
-}
-
 std::unexpected<error> unreadable_value() {
     return fail("the server has sent a value that does not fit its column's type",
                 error_kind::temporary);
@@ -157,6 +150,7 @@ result<> chunk_reader::run(const read_job& job) {
     }
     auto charsets = charsets_of(table->definition, charsets_, *server_);
     if (!charsets) return pass(charsets);
+    record_key_ = record_key_of(job.table, table->definition, settings_.events);
     const row_query query(job.table, *table, std::move(*charsets));
     return table->definition.key.empty() ? read_keyless(job, query, table->is_innodb)
                                          : read_keyed(job, query);
@@ -193,6 +187,14 @@ result<low_mark> chunk_reader::open_view(const read_job& job) {
     }
     return fail("a transaction of the binlog is not visible yet; it may wait for a replica",
                 error_kind::temporary);
+}
+
+bool chunk_reader::add_row(const row_query& query, std::span<const std::string_view> row,
+                           chunk& into) const {
+    const auto width = query.definition().columns.size();
+    into.cells.resize(into.cells.size() + width);
+    into.has_ambiguous_key |= query.is_ambiguous(row, record_key_);
+    return query.read_cells(row, std::span(into.cells).last(width), into.memory);
 }
 
 result<> chunk_reader::read_keyed(const read_job& job, const row_query& query) {

@@ -10,6 +10,7 @@
 #include "connectors/mysql/server/charset_catalog.hpp"
 #include "connectors/mysql/snapshot/row_query.hpp"
 #include "connectors/mysql/snapshot/window.hpp"
+#include "connectors/mysql/values/relation_of.hpp"
 
 namespace weir::connectors::mysql {
 
@@ -47,6 +48,7 @@ struct reader_settings {
     std::string identity;  // of the server that the stream comes from
     bool has_gtids = true;
     std::uint64_t chunk_rows = 0;
+    const cdc::event_options& events;     // outlives the reader
     std::function<void()> on_chunk = {};  // called on the reader's thread
 };
 
@@ -64,6 +66,7 @@ class chunk_reader {
   private:
     result<> run(const read_job& job);
     result<std::unique_ptr<session>> connect() const;
+    bool add_row(const row_query& query, std::span<const std::string_view> row, chunk& into) const;
     result<> read_keyed(const read_job& job, const row_query& query);
     result<> read_keyless(const read_job& job, const row_query& query, bool is_innodb);
     result<low_mark> open_view(const read_job& job);
@@ -74,6 +77,7 @@ class chunk_reader {
 
     reader_settings settings_;
     charset_catalog charsets_;
+    std::vector<std::uint16_t> record_key_;  // of the job's table
     std::unique_ptr<session> second_;
     std::mutex mutex_;  // for what follows, and for replacing the sessions
     std::condition_variable changed_;

@@ -182,8 +182,9 @@ bool row_query::read_cells(std::span<const std::string_view> row, std::span<cdc:
     return true;
 }
 
-bool row_query::has_ambiguous_key(std::span<const std::string_view> row) const {
-    return std::ranges::any_of(table_.definition.key, [&](std::size_t index) {
+bool row_query::is_ambiguous(std::span<const std::string_view> row,
+                             std::span<const std::uint16_t> columns) const {
+    return std::ranges::any_of(columns, [&](std::size_t index) {
         return charsets_[index] != nullptr && charsets_[index]->is_ambiguous(row[index]);
     });
 }

@@ -23,8 +23,9 @@ class row_query {
     // Takes a row of that query. False if a value has an unexpected form.
     [[nodiscard]] bool read_cells(std::span<const std::string_view> row, std::span<cdc::cell> into,
                                   arena& memory) const;
-    // Whether another row may have the same key in UTF-8.
-    bool has_ambiguous_key(std::span<const std::string_view> row) const;
+    // Whether another row may have the same UTF-8 text in these columns.
+    bool is_ambiguous(std::span<const std::string_view> row,
+                      std::span<const std::uint16_t> columns) const;
     // The row's key as SQL literals, and then its order. In another order, a read starts over.
     std::vector<std::string> key_of(std::span<const std::string_view> row) const;
 

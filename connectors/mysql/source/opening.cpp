@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "connect/cdc/events/record_names.hpp"
 #include "connect/cdc/rules/hashing.hpp"
 #include "connectors/mysql/server/binlog_feed.hpp"
 #include "connectors/mysql/source/findings.hpp"
@@ -284,33 +283,6 @@ void opening::guess_renames() {
     }
 }
 
-// After an edit of `dsn` or `tables`, a topic may keep the rows of a table that has left it.
-void opening::follow_left_topics() {
-    std::map<std::string, table_state*> left;
-    for (auto& [name, table] : task_.tables.all()) {
-        if (table.is_present || table.is_dropped || !table.has_records ||
-            table.destinations.empty())
-            continue;
-        const auto& last = table.destinations.back();
-        left[last.substr(0, last.find(' '))] = &table;
-    }
-    if (left.empty()) return;
-    for (auto& [name, table] : task_.tables.all()) {
-        if (!table.is_present) continue;
-        const auto found = left.extract(
-            topic_of({.schema = name.database, .table = name.table}, task_.settings.events));
-        if (!found) continue;
-        auto& former = *found.mapped();
-        former.destinations.pop_back();
-        task_.tables.note_change(former);
-        if (task_.stored.replaces_rows) continue;
-        events_.note_difference(
-            table,
-            "has a topic with rows of " + former.name.text() + ", which is no longer captured",
-            true);
-    }
-}
-
 void opening::survey() {
     if (!task_.writer) create_writer();
     auto& stored = task_.stored;
@@ -342,7 +314,7 @@ void opening::survey() {
         table.has_records |= is_takeover;
         table.has_changes = false;
     }
-    follow_left_topics();
+    events_.follow_left_topics();
     if (settings.accepts_differences) stored.doubt.clear();
     stored.has_surveyed = true;
     stored.replaces_rows = is_first_ = starts_over_ = false;

@@ -23,7 +23,6 @@ class opening {
     result<> pass_gap(bool is_purged, const std::string& reason);
     void create_writer();
     void guess_renames();
-    void follow_left_topics();
     void follow_earlier_start(table_state& table);
 
     task_state& task_;

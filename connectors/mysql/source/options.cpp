@@ -137,6 +137,8 @@ class settings_reader : cdc::option_reader {
 
     void steps() {
         out_.key_form = from_.text(sdk::key_converter_setting);
+        out_.keys_have_schema =
+            out_.key_form == "json_schema" || from_.boolean(sdk::avro_keys_setting);
         out_.row_form = from_.text(sdk::key_steps_setting);
         const auto all = base::json::value::parse(out_.row_form).value_or(base::json::value());
         for (const auto& each : all.items()) {

@@ -35,6 +35,7 @@ struct source_settings {
     cdc::table_filter tables;
     cdc::event_options events;
     bool distinct_keys = true;
+    bool keys_have_schema = false;      // in their bytes, so another schema gives other keys
     std::string key_form;               // the converter and the steps that shape the keys
     std::string row_form;               // the steps that hide values or drop records
     bool has_precise_unsigned = false;  // bigint.unsigned.handling.mode

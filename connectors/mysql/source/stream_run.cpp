@@ -96,7 +96,9 @@ result<> stream_run::watch_server() {
     if (!replica) return pass(replica);
     if (const auto known = task_.facts.unlogged_progress(); known && *known != replica->progress)
         return fail("the server has become a replica", error_kind::temporary);
-    task_.facts.replica.fault = std::move(replica->fault);
+    const auto rival = task_.rivals.check(task_.settings.login, *task_.server, task_.now_us);
+    if (!rival) return pass(rival);
+    task_.facts.replica.fault = replica->fault.empty() ? *rival : replica->fault;
     return check_writable();
 }
 
@@ -169,11 +171,10 @@ void stream_run::store_position() {
     stored.history = stream_.history();
     move_to_server(stored, facts);
     if (const auto missed = stream_.take_missed()) {
-        stored.doubt = "the topics may lack changes, because " + task_.server->address().text() +
-                       " had transactions before the failover that the former server lacked, such "
-                       "as " +
-                       missed->text() + "; `weir verify` shows whether they do";
-        task_.host.warn(stored.doubt);
+        task_.note_doubt("the topics may lack changes, because " + task_.server->address().text() +
+                         " had transactions before the failover that the former server lacked, "
+                         "such as " +
+                         missed->text() + "; `weir verify` shows whether they do");
     }
 }
 

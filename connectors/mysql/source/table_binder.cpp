@@ -4,6 +4,7 @@
 
 #include "base/text/ascii.hpp"
 #include "connectors/mysql/snapshot/row_query.hpp"
+#include "connectors/mysql/values/relation_of.hpp"
 
 namespace weir::connectors::mysql {
 namespace {
@@ -80,7 +81,9 @@ result<> table_binder::read_layout(std::string_view body, bound_table& into) {
                 into.referenced.push_back(index);
         }
     }
-    into.layout = {std::move(map->columns), std::move(*definition), std::move(*charsets)};
+    auto key = record_key_of(into.name, *definition, task_.settings.events);
+    into.layout = {std::move(map->columns), std::move(*definition), std::move(*charsets),
+                   std::move(key)};
     return {};
 }
 

@@ -62,7 +62,8 @@ void task_report::update_topics() {
                 untruncated_.push_back(topic);
         }
         const auto& owner = owners.try_emplace(topic, name).first->second;
-        if (owner.table != name.table && options.topic.contains("{table}"))
+        if ((owner.table != name.table && options.topic.contains("{table}")) ||
+            (owner.database != name.database && options.topic.contains("{schema}")))
             topic_problem_ = "tables " + owner.text() + " and " + name.text() +
                              " share the topic " + topic +
                              ", so their rows mix; set topic.naming.strategy = "
@@ -121,8 +122,8 @@ std::string task_report::describe_topics(sdk::source_batch& into) {
 
 void task_report::set_problem() {
     const auto& doubt = task_.stored.doubt;
-    const std::tuple version(task_.tables.status_version(), history_.version, doubt.empty(),
-                             task_.facts.replica.fault.empty());
+    const std::tuple version(task_.tables.status_version(), history_.version, doubt,
+                             task_.facts.replica.fault);
     if (std::exchange(problem_version_, version) == version)
         return task_.host.set_problem(problem_);
     problem_.clear();

@@ -34,7 +34,7 @@ class task_report {
     task_state& task_;
     const read_history& history_;
     std::uint64_t status_version_ = 0;
-    std::tuple<std::uint64_t, std::uint64_t, bool, bool> problem_version_;
+    std::tuple<std::uint64_t, std::uint64_t, std::string, std::string> problem_version_;
     std::string topic_problem_;  // two names give one topic
     std::string problem_;
     std::map<table_name, std::string> topics_;

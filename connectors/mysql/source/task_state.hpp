@@ -4,7 +4,7 @@
 #include "connect/cdc/events/event_writer.hpp"
 #include "connect/sdk/host.hpp"
 #include "connectors/mysql/server/charset_catalog.hpp"
-#include "connectors/mysql/server/server_facts.hpp"
+#include "connectors/mysql/server/rival_watch.hpp"
 #include "connectors/mysql/source/dialect.hpp"
 #include "connectors/mysql/source/options.hpp"
 #include "connectors/mysql/source/position.hpp"
@@ -30,6 +30,7 @@ struct task_state {
     std::unique_ptr<session> server = {};  // for the catalog; null while the source is closed
     server_facts facts = {};               // of the moment of connecting
     charset_catalog charsets = {};
+    rival_watch rivals = {};  // outlasts a connection, so that a failover does not wait for it
     // Options that do not fit the tables.
     std::vector<std::string> rule_problems = {};
     std::map<table_name, std::string> key_problems = {};
@@ -40,6 +41,11 @@ struct task_state {
     std::size_t batch_bytes_max = 0;
     task_counts counts = {};
 
+    // A lasting problem of the whole source.
+    void note_doubt(std::string text) {
+        stored.doubt = std::move(text);
+        host.warn(stored.doubt);
+    }
     cdc::change_place place() const {
         return {.at = lsn_of({file_number(origin.file), origin.offset}), .now_us = now_us};
     }

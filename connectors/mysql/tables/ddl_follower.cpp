@@ -39,13 +39,22 @@ void follow_hidden_columns(table_state& table, const statement& parsed) {
     }
 }
 
+// Whether a rule hides a column of this name in the table, also by an alias.
+bool hides(const cdc::column_rules& rules, const table_state& table, const std::string& column) {
+    cdc::relation only = {.schema = table.name.database, .table = table.name.table};
+    only.columns.push_back({column});
+    add_aliases(table, only);
+    return rules.excludes(only, only.columns.front()) ||
+           rules.change_of(only, only.columns.front()) != nullptr;
+}
+
 // Integers keep their values in a strict mode, and migrations often widen them in several steps.
 bool modifies_key(const table_state& table, std::span<const std::uint16_t> key,
                   const statement& parsed) {
     return std::ranges::any_of(key, [&](std::size_t index) {
         const auto& column = table.definition->columns[index];
-        if (column.kind == column_kind::integer && parsed.is_strict && !table.is_key_modified)
-            return false;
+        const bool stays_integer = column.kind == column_kind::integer && parsed.sets_only_integers;
+        if (stays_integer && parsed.is_strict && !table.is_key_modified) return false;
         return (parsed.converts_text && !column.charset.empty()) ||
                std::ranges::any_of(parsed.modified_columns, [&](const std::string& each) {
                    return base::equals_ignoring_case(each, column.name);
@@ -191,6 +200,18 @@ void ddl_follower::keep_rules(const table_state& former, const table_name& name)
     task_.tables.note_change(table);
 }
 
+// The user expects a rule to hide a column's values, also those from before it got the rule's name.
+void ddl_follower::note_clear_values(const table_state& table, const std::string& column,
+                                     const cdc::column_name& renamed) {
+    const auto& rules = task_.settings.events.columns;
+    const table_state next = {.name = {renamed.schema, renamed.table}};
+    if (!table.has_records || hides(rules, table, column) || !hides(rules, next, renamed.column))
+        return;
+    task_.note_doubt("a rule hides " + next.name.text() + "." + renamed.column +
+                     ", but earlier records have its values in clear as " + table.name.text() +
+                     "." + column + "; to remove them, delete that topic and reset the source");
+}
+
 void ddl_follower::vacate(const table_name& name, std::string_view cause) {
     auto* table = task_.tables.find_known(name);
     if (table == nullptr) return;
@@ -231,6 +252,10 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
 void ddl_follower::alter(const table_name& name, const statement& parsed) {
     auto* table = task_.tables.find(name);
     auto* shadowed = shadowed_table(task_.tables, name);
+    if (const auto* captured = shadowed != nullptr ? shadowed : table) {
+        for (const auto& [former, now] : parsed.renamed_columns)
+            note_clear_values(*captured, former, {name.database, captured->name.table, now});
+    }
     // pt-online-schema-change creates its table without LIKE.
     if (const auto* known = task_.tables.find_known(name);
         shadowed != nullptr && (known == nullptr || !known->is_needed()))
@@ -290,6 +315,8 @@ void ddl_follower::rename(std::span<const std::pair<table_name, table_name>> ren
 
 void ddl_follower::take_name(const table_name& name, const table_state& former) {
     if (!task_.settings.captures(name)) return keep_rules(former, name);
+    for (const auto& each : former.definition.value_or(table_definition()).columns)
+        note_clear_values(former, each.name, {name.database, name.table, each.name});
     auto& table = task_.tables.entry(name);
     if (table.is_present && former.name == name) return note_altered(table, row_effect::none, "");
     if (shadowed_table(task_.tables, former.name) == &table) {

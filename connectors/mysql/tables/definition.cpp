@@ -70,6 +70,15 @@ std::string rule_text(const cdc::relation& table, const cdc::column& column,
     return change == nullptr ? "" : column.name + change_text(*change) + '\n';
 }
 
+// What a column contributes to the schema of a key.
+std::string schema_text(const cdc::column& column, const cdc::column_plan& plan) {
+    auto out = ' ' + std::to_string(plan.with.schema->type) + ' ' + column.initial.value_or("");
+    for (const auto& each :
+         std::span(plan.with.schema->parameters, plan.with.schema->parameter_count))
+        out.append(" ").append(each.value.data, each.value.size);
+    return plan.required ? out : out + " optional";
+}
+
 // The key's plan comes first, because it hides at least as much. Null: events lack the column.
 const cdc::column_plan* plan_at(const cdc::table_schema& schema, std::size_t index) {
     for (const auto* plans : {&schema.key(), &schema.rows().columns}) {
@@ -230,6 +239,7 @@ std::pair<std::string, std::string> option_digests(const cdc::relation& table,
         key += '\n' + field_name_of(table.columns[each.index].name, options) + ' ' +
                std::to_string(std::to_underlying(each.with.is));
         if (each.change != nullptr) key += change_text(*each.change);
+        if (settings.keys_have_schema) key += schema_text(table.columns[each.index], each);
     }
     return {cdc::short_digest(row), cdc::short_digest(key)};
 }

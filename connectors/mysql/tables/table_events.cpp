@@ -68,10 +68,12 @@ void table_events::adopt(table_state& table, const table_definition& definition,
     std::tie(table.row_digest, table.key_digest) =
         option_digests(*table.relation, schema, task_.settings);
     note_route(table, *table.relation);
+    follow_left_topic(table);
     task_.tables.note_change(table);
-    // follow_change() has compared only the table's own key.
-    const bool has_other_form = !former_key.empty() && former_key != table.key_digest &&
-                                (had_chosen_key || has_chosen_key(*table.relation));
+    // follow_change() has compared only the values of the table's own key.
+    const bool has_other_form =
+        !former_key.empty() && former_key != table.key_digest &&
+        (had_chosen_key || has_chosen_key(*table.relation) || task_.settings.keys_have_schema);
     if (table.has_records && (has_other_form || has_other_values))
         repair(table, row_effect::replaces_rows, "has another record key");
     if (options.format != cdc::event_format::exact) return;
@@ -94,6 +96,43 @@ bool table_events::note_route(table_state& table, const cdc::relation& relation)
         table.destinations.push_back(std::move(now));
     }
     return lacks_deletes;
+}
+
+void table_events::note_left_topic(const table_state& table) {
+    if (table.is_present || !table.has_records || table.destinations.empty()) return;
+    const auto& last = table.destinations.back();
+    left_topics_.emplace(last.substr(0, last.find(' ')), table.name);
+}
+
+void table_events::follow_left_topic(table_state& table) {
+    if (left_topics_.empty()) return;
+    const auto& options = task_.settings.events;
+    const auto topic =
+        topic_of({.schema = table.name.database, .table = table.name.table}, options);
+    while (const auto left = left_topics_.extract(topic)) {
+        auto& former = task_.tables.entry(left.mapped());
+        if (former.is_present || former.destinations.empty()) continue;
+        former.destinations.pop_back();
+        task_.tables.note_change(former);
+        // So that its next truncate event is written, even if it has no rows itself.
+        note_first_record(table);
+        if (task_.stored.replaces_rows && options.format != cdc::event_format::flat) {
+            truncate(table);
+            continue;
+        }
+        task_.note_doubt("table " + table.name.text() + " has a topic with rows of " +
+                         former.name.text() + ", which is no longer captured; run `weir reset " +
+                         task_.settings.component + "`");
+    }
+}
+
+void table_events::follow_left_topics() {
+    left_topics_.clear();
+    for (const auto& [name, table] : task_.tables.all())
+        note_left_topic(table);
+    for (auto& [name, table] : task_.tables.all()) {
+        if (table.is_present) follow_left_topic(table);
+    }
 }
 
 void table_events::note_first_record(table_state& table) {
@@ -127,8 +166,22 @@ void table_events::write_definition(table_state& table, const std::string& json,
     task_.tables.note_change(table);
 }
 
+// In other formats, a header on the next row stands in for an unwrapped truncate event.
+bool table_events::may_drop_truncates(const cdc::relation& table) const {
+    const auto& options = task_.settings.events;
+    const auto steps = steps_.of_topic(topic_of(table, options));
+    return !steps.filters.empty() || (options.format == cdc::event_format::exact &&
+                                      (steps.skipped & cdc::operation_bit('t')) != 0);
+}
+
 void table_events::truncate(table_state& table) {
-    if (table.has_records) task_.writer->truncate(describe(table), task_.place());
+    const auto relation = describe(table);
+    if (table.has_records) task_.writer->truncate(relation, task_.place());
+    if (table.has_records && may_drop_truncates(relation))
+        return note_difference(table,
+                               "may keep outdated rows in its topic, because a step of `smt` may "
+                               "drop its truncate events; remove that step first",
+                               true);
     table.skipped = 0;
     table.was_truncated |= table.has_records;
     table.has_records = table.has_changes = table.has_extra_rows = false;
@@ -188,6 +241,7 @@ void table_events::remove(table_state& table, std::string_view cause) {
     table.is_present = false;
     table.is_dropped = !cause.empty();
     table.relation.reset();
+    note_left_topic(table);
     for (const auto& each : std::exchange(table.reads, {})) {
         if (!cause.empty()) history_.end(table.name, each, "the table was dropped or renamed");
     }
@@ -263,7 +317,11 @@ void table_events::follow_filter(table_state& table) {
     auto filter = task_.settings.snapshot.filter_digest(table.name);
     if (filter == table.filter_digest) return;
     const auto is_repair = [](const pending_read& each) { return each.kind == read_kind::repair; };
-    if (std::ranges::any_of(table.reads, is_repair)) note_skipped_rows(table);
+    // The repair's truncate event may have come already. An added table has no definition yet.
+    if (!filter.empty() && table.definition && std::ranges::any_of(table.reads, is_repair)) {
+        table.has_skipped_rows = true;
+        task_.tables.note_status(table);
+    }
     if (!table.filter_digest.empty()) {
         table.filter_digest.clear();
         read_again(table, row_effect::changes_values, "was read with another snapshot.filter");

@@ -44,6 +44,8 @@ class table_events {
     void reload(table_state& table, const std::string& reason);
     // Repairs the table if its records were written under other options.
     void follow_options(table_state& table);
+    // Reports the tables whose topics have the rows of a table that is no longer captured.
+    void follow_left_topics();
     void note_activity(table_state& table, const cdc::table_activity& activity);
     // Before a repair: notes if snapshot.filter may keep it from reading rows that the topic has.
     void note_skipped_rows(table_state& table);
@@ -58,6 +60,9 @@ class table_events {
     // Stores where its records go, and through which steps. Returns whether the destination may
     // lack deletes: it is a former one, or a step that may have dropped them is gone.
     bool note_route(table_state& table, const cdc::relation& relation) const;
+    bool may_drop_truncates(const cdc::relation& table) const;
+    void note_left_topic(const table_state& table);
+    void follow_left_topic(table_state& table);
     void follow_filter(table_state& table);
     void note_first_record(table_state& table);
     void check_dates(table_state& table, std::span<const cdc::cell> after);
@@ -68,6 +73,7 @@ class table_events {
     task_state& task_;
     read_history& history_;
     cdc::key_steps steps_;
+    std::multimap<std::string, table_name> left_topics_;  // with rows of absent tables
     std::uint64_t last_version_ = 0;
 };
 

@@ -4,6 +4,7 @@
 
 #include "base/text/lists.hpp"
 #include "base/time/postgres_time.hpp"
+#include "connect/cdc/events/record_key.hpp"
 #include "connect/cdc/types/oids.hpp"
 #include "connect/cdc/types/text_bytes.hpp"
 #include "connect/data/column_types.hpp"
@@ -232,6 +233,11 @@ cdc::relation relation_of(const table_name& name, const table_definition& defini
     for (const auto index : definition.key)
         out.columns[index].in_key = true;
     return out;
+}
+
+std::vector<std::uint16_t> record_key_of(const table_name& name, const table_definition& definition,
+                                         const cdc::event_options& options) {
+    return record_key(relation_of(name, definition, options.format), options);
 }
 
 cdc::codec codec_of_native(const cdc::column& column, const cdc::codec_tools& with,

@@ -18,6 +18,10 @@ const cdc::type_map& relation_types();
 cdc::relation relation_of(const table_name& name, const table_definition& definition,
                           cdc::event_format format);
 
+// The columns of the table's record key, which the options may choose.
+std::vector<std::uint16_t> record_key_of(const table_name& name, const table_definition& definition,
+                                         const cdc::event_options& options);
+
 // The codec of a column with a `native_type`. `is_precise`: bigint.unsigned.handling.mode.
 cdc::codec codec_of_native(const cdc::column& column, const cdc::codec_tools& with,
                            bool is_precise);
