@@ -12,6 +12,8 @@ class row_retractor {
     enum class truncate_kind : std::uint8_t { none, plain, begins_snapshot };
     // The truncate that apply() has dropped since the last call.
     virtual truncate_kind take_truncate() = 0;
+    // Whether a row has stayed in the output since the last call, because its table has no key.
+    virtual bool take_keyless_remains() = 0;
     struct lost_column {
         std::string topic;
         std::string reason;

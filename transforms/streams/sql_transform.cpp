@@ -130,6 +130,8 @@ class sql_transform final : public data::stream_transform, public data::row_retr
                 out.resize(own_first);
                 continue;
             }
+            if (done && !decoded.record->key && !decoded.change.empty())
+                note_keyless(*each, decoded, out.size() > own_first);
             if (done && is_retracting_) [[unlikely]]
                 turn_into_tombstones(*each, input, own_first);
             if (done && avro_) done = write_avro(*each, input, own_first);
@@ -146,6 +148,8 @@ class sql_transform final : public data::stream_transform, public data::row_retr
     }
 
     truncate_kind take_truncate() override { return std::exchange(truncate_, {}); }
+
+    bool take_keyless_remains() override { return std::exchange(has_keyless_remains_, false); }
 
     std::optional<std::vector<lost_column>> lost_columns() const override {
         std::optional<std::vector<lost_column>> out;
@@ -301,6 +305,14 @@ class sql_transform final : public data::stream_transform, public data::row_retr
                                                            : truncate_kind::plain;
     }
 
+    void note_keyless(statement& of, const sql::decoded_record& change, bool has_results) {
+        const bool removes_row =
+            is_retracting_ ? has_results : change.change == "u" || change.change == "d";
+        if (!removes_row) return;
+        const auto& plan = plan_for(of, change);
+        has_keyless_remains_ |= plan && (*plan)->needs_input_key();
+    }
+
     void turn_into_tombstones(statement& of, const plan_input& input, std::size_t first) const {
         const auto& plan = plan_for(of, input.record);
         if (!plan || !(*plan)->turn_into_tombstones(input, first)) input.out.resize(first);
@@ -363,6 +375,7 @@ class sql_transform final : public data::stream_transform, public data::row_retr
     std::unique_ptr<avro_output> avro_;
     std::set<std::string> warned_;
     truncate_kind truncate_ = truncate_kind::none;
+    bool has_keyless_remains_ = false;
     bool is_retracting_ = false;
     std::string topic_;  // of the last record
     std::vector<statement*> readers_;

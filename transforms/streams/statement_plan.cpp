@@ -296,8 +296,7 @@ result<void> statement_plan::write_change(const plan_input& input) {
     // The row has left the view. It was most likely written where it would be written now.
     if (done && target_is_unknown_ && !removes && input.out.size() == first)
         done = find_former_rows(input, record.row, row_trust::none);
-    if (record.change == "d" && !record.record->key && !events_ &&
-        projection_.key_part() == nullptr)
+    if (record.change == "d" && !record.record->key && needs_input_key())
         row().warn(-1,
                    "the table has no key, so its deletes are left out and each update adds a row; "
                    "select a key with AS _key, or set format = \"debezium\"");

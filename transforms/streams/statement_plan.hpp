@@ -28,6 +28,10 @@ class statement_plan {
     result<void> apply(const plan_input& input, key_headers& keys);
     sql::record_row& row() const { return source_->row(); }
     bool is_log() const { return is_log_; }
+    // Whether it can remove a row from its output only by the key of its input.
+    bool needs_input_key() const {
+        return !is_log_ && !events_ && projection_.key_part() == nullptr;
+    }
     // Replaces the results from `first` on by tombstones of their rows.
     result<void> turn_into_tombstones(const plan_input& input, std::size_t first);
     // Why its rows cannot be written as Avro. Tombstones and truncates still can.

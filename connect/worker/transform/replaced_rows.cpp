@@ -23,6 +23,7 @@ constexpr std::string_view cleared_prefix = "cleared ";
 constexpr std::string_view remains_prefix = "remains ";
 constexpr std::string_view lacks_word = " lacks";
 constexpr std::string_view truncated_word = " truncated";
+constexpr std::string_view keyless_word = " keyless";
 constexpr std::int64_t readers_interval_ms = 1000;
 // Well below the timeouts of a transaction and of the group's session.
 constexpr std::int64_t commit_interval_ms = 1000;
@@ -119,6 +120,7 @@ read_result replaced_rows::load(const group_reader::partitions& assigned) {
             lost_column_ = "it is named when the next row arrives";
         into.has_remains = text.starts_with(remains_prefix);
         into.has_truncated_rows = text.contains(truncated_word);
+        into.has_keyless_rows = text.contains(keyless_word);
         if (each.offset < 0) into.cleared_offset = -1;
         if (!into.has_remains && !text.starts_with(cleared_prefix)) continue;
         const auto rest = text.substr(text.find(' ') + 1);
@@ -148,10 +150,18 @@ bool replaced_rows::take_truncate(const core::partition_name& from) {
     return takes_back;
 }
 
+void replaced_rows::follow_keyless(const core::partition_name& from) {
+    if (transform_ != nullptr && transform_->take_keyless_remains())
+        notes_[from].has_keyless_rows = true;
+}
+
 void replaced_rows::follow_readers() {
     if (base::steady_ms() < readers_due_ms_) return;
     readers_due_ms_ = base::steady_ms() + readers_interval_ms;
-    if (std::ranges::any_of(notes_ | std::views::values, &note::has_truncated_rows)) report();
+    const auto has_outdated_rows = [](const note& each) {
+        return each.has_truncated_rows || each.has_keyless_rows;
+    };
+    if (std::ranges::any_of(notes_ | std::views::values, has_outdated_rows)) report();
 }
 
 void replaced_rows::follow_columns() {
@@ -173,12 +183,14 @@ void replaced_rows::stamp(std::vector<kafka::group_offset>& offsets) const {
     for (auto& each : offsets) {
         const auto found = notes_.find({each.topic, each.partition});
         if (found == notes_.end()) continue;
-        const auto [cleared_offset, has_remains, has_truncated_rows] = found->second;
+        const auto [cleared_offset, has_remains, has_truncated_rows, has_keyless_rows] =
+            found->second;
         each.metadata =
             fmt::format("{}{}{}", has_remains ? remains_prefix : cleared_prefix,
                         std::max<std::int64_t>(cleared_offset, 0), outputs_word(*setup_.component));
         if (!lost_column_.empty()) each.metadata += lacks_word;
         if (has_truncated_rows) each.metadata += truncated_word;
+        if (has_keyless_rows) each.metadata += keyless_word;
     }
     former_.stamp(offsets);
 }
@@ -220,6 +232,7 @@ write_result replaced_rows::retract(cut_input& cluster, const kafka::message& tr
     auto commit_at_ms = base::steady_ms() + commit_interval_ms;
     const auto visit = [&](const kafka::message& message) {
         done = output_.retract(*transform_, message, truncate.timestamp_ms);
+        follow_keyless(from);
         known.cleared_offset = done ? message.offset + 1 : message.offset;
         if (done && base::steady_ms() >= commit_at_ms) {
             done = commit(truncate, member);
@@ -259,6 +272,15 @@ void replaced_rows::report() const {
         return setup_.control->set_partial_trouble(fmt::format(
             "its results keep the rows that \"{}\" had before a truncate, because no view or copy "
             "read them at that time; run {}",
+            partition.first, reset_command(setup_)));
+    }
+    for (const auto& [partition, each] : notes_) {
+        if (!each.has_keyless_rows || !feeds_a_table(setup_)) continue;
+        return setup_.control->set_partial_trouble(fmt::format(
+            "its results keep outdated rows, because \"{}\" has had records without a key; give "
+            "the table a key, select one with AS _key, or set format = \"debezium\". Then stop the "
+            "source, delete that topic and the output, run {}, and reset the output's readers and "
+            "the source",
             partition.first, reset_command(setup_)));
     }
     const auto found =

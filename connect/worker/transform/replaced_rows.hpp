@@ -29,6 +29,8 @@ class replaced_rows {
     void note_read(const core::partition_name& from, std::int64_t offset);
     // Whether the last record that was taken is such a truncate.
     bool take_truncate(const core::partition_name& from);
+    // After the records of a partition are taken.
+    void follow_keyless(const core::partition_name& from);
     // Commits several times, at the offset of the truncate. All earlier offsets must be committed.
     write_result remove(const kafka::message& truncate, const kafka::membership& member);
     // After a batch: reports a column that the SQL reads and its input has lost.
@@ -43,6 +45,7 @@ class replaced_rows {
         std::int64_t cleared_offset = 0;  // the records below it have no rows; -1: none was read
         bool has_remains = false;
         bool has_truncated_rows = false;  // they got no tombstones, because nothing kept them
+        bool has_keyless_rows = false;    // that their table has changed or deleted
     };
 
     write_result retract(cut_input& cluster, const kafka::message& truncate,

@@ -193,6 +193,7 @@ class transform_run {
             add(metrics_.records_in);
             if (output_.is_full()) done = send();
         }
+        replaced_.follow_keyless(partition);
         metrics_.inputs.add(partition.first, count);
         if (last) reader_.progress().give(partition, *last);
         return done;
