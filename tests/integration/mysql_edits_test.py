@@ -218,33 +218,33 @@ def two_databases_whose_names_give_one_topic_are_a_problem(shop):
 @scenario
 def two_sources_that_write_one_table_to_one_topic_are_a_problem(shop):
     def twin(tables):
-        return component("source", "twin", {"dsn": shop.server.dsn(), "format": "exact",
+        return component("source", "twin", {"dsn": shop.server.dsn(database=""), "format": "exact",
                                             "topic.prefix": "shop", "tables": tables}, "mysql")
     shop.source("create table other(n int)")
     shop.capture = {"tables": ["marks", "log"]}
-    shop.more = twin(["other", "log"])
+    shop.more = twin(["shop.other", "shop.log"])
     shop.run()
     shop.settle()
     shop.source("create table log(n int)")
     shop.reports("source.twin writes the same table to the topic shop.shop.log")
-    shop.more = twin(["other"])
+    shop.more = twin(["shop.other"])
     shop.run()
     shop.until(lambda: not shop.source_problems(), "the problem has ended")
 
 
 @scenario
-def a_step_that_may_drop_the_truncate_of_a_repair_is_a_problem(shop):
-    shop.source(ITEMS)
+def a_step_that_may_drop_a_truncate_is_a_problem(shop):
+    shop.source(ITEMS + "create table other as select * from items")
     shop.capture = {"smt": [{"type": "Filter$Value", "filter.type": "exclude",
                              "filter.condition": "$[?(@.op == 't')]",
                              "missing.or.null.behavior": "exclude"}]}
-    shop.start_copy("items")
+    shop.start_copy("items", "other")
     assert not shop.source_problems()
-    shop.source("alter table items modify id varchar(9)")
-    shop.reports("shop.items", "may drop its truncate events")
+    shop.source("alter table items modify id varchar(9); truncate other")
+    shop.reports("shop.items", "shop.other", "may drop its truncate events")
     shop.capture = {}
     shop.restart()
-    shop.equal("items")
+    shop.equal("items", "other")
     shop.until(lambda: not shop.source_problems(), "the problem has ended")
 
 
@@ -350,6 +350,28 @@ def a_filter_needs_a_key(shop):
     shop.capture = {"snapshot.filter": {"shop.log": "n > 1"}}
     shop.run()
     shop.reports("shop.log", "has no key")
+
+
+@scenario
+def a_projection_of_rows_that_had_no_key_is_a_problem(shop):
+    shop.source(ITEMS + "create table log(n int); insert into log values (1), (2)")
+    shop.more = shop.sink("copy", {**EVOLVING, "from": ["of_*"]})
+    for name in "items", "log":
+        shop.more += f"""[transform.of_{name}]
+            sql = 'select * from "shop.shop.{name}"'
+            to = "of_{name}"
+            """
+    shop.run()
+    shop.expect("select count(*) from of_items", 3)
+    shop.expect("select count(*) from of_log", 2)
+    assert not shop.weir.trace("of_log")
+    shop.source("delete from log where n = 1; alter table items drop primary key")
+    problem(shop, "of_log", "records without a key")
+    shop.await_events("items", 8)
+    shop.source("alter table items add primary key(id)")
+    problem(shop, "of_items", "records without a key")
+    shop.restart()
+    problem(shop, "of_items", "records without a key")
 
 
 main()

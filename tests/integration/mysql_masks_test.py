@@ -229,6 +229,10 @@ def a_clear_table_that_takes_the_rules_name_is_a_problem(shop):
     shop.source("""create table next(id int primary key, email varchar(40));
         insert into next select * from users; drop table users; rename table next to users""")
     shop.reports("a rule hides shop.users.email", "in clear as shop.next.email")
+    shop.source("""create table other(id int primary key, mail varchar(40));
+        insert into other values (1, 'private-1'); drop table users;
+        alter table other rename column mail to email, rename to users""")
+    shop.reports("in clear as shop.next.email", "in clear as shop.other.mail")
 
 
 @scenario

@@ -490,9 +490,11 @@ def a_chosen_key_that_is_ambiguous_in_unicode_is_a_problem(shop):
         shop.source(f"""create table {name}(id int primary key,
             word varchar(9) character set cp932 not null unique)""")
     shop.source("insert into known values (1, _cp932 x'8790')")
-    shop.capture = {"message.key.columns": "shop.known:word;shop.later:word"}
+    shop.source("""create table own(id varchar(9) charset cp932 primary key, n int not null unique);
+        insert into own values (x'8790', 1)""")
+    shop.capture = {"message.key.columns": "shop.known:word;shop.later:word;shop.own:n"}
     shop.start_copy()
-    shop.reports("shop.known", "Unicode")
+    shop.reports("shop.known", "shop.own", "Unicode")
     shop.source("insert into later values (1, _cp932 x'8790')")
     shop.reports("shop.later", "Unicode")
 
@@ -546,6 +548,60 @@ def a_key_with_another_schema_in_its_bytes_is_a_problem(shop):
     assert not shop.source_problems()
     shop.source("alter table items modify id bigint")
     shop.reports("shop.items has another record key")
+
+
+@scenario
+@only_on("8.0", "8.4", "9")
+def a_generated_key_follows_the_column_that_it_is_made_of(shop):
+    shop.source("""create table pages(url varchar(50) charset latin1,
+            hash char(32) charset ascii as (md5(url)) stored, primary key(hash));
+        insert into pages(url) values ('café')""")
+    shop.start_copy("pages")
+    shop.apply("pages", "alter table pages modify url varchar(50) charset utf8mb4")
+
+
+@scenario
+def online_schema_changes_that_renumber_or_narrow_leave_no_row(shop):
+    def swap(change):
+        shop.source(f"""create table _items_gho like items; alter table _items_gho {change};
+            insert ignore into _items_gho select * from items order by id desc;
+            rename table items to _items_del, _items_gho to items; drop table _items_del""")
+    shop.source("""create table items(id int primary key, s varchar(9) unique);
+        insert into items values (0, 'x'), (1, 'ab'), (2, 'ac')""")
+    shop.start_copy("items")
+    swap("modify id int auto_increment")
+    shop.equal("items")
+    shop.weir.stop()
+    swap("modify s varchar(1)")
+    swap("modify s varchar(9)")
+    shop.run()
+    shop.equal("items")
+
+
+@scenario
+def a_snapshot_at_each_start_keeps_the_truncate_of_a_cascade(shop):
+    shop.source(FAMILY)
+    shop.capture = {"format": "debezium", "snapshot.mode": "always", "on_cascade": "reread"}
+    shop.start_copy()
+    for parent in 1, 2:
+        shop.source(f"delete from parents where id = {parent}")
+        shop.settle()
+        if parent == 2:  # The second read would wait for a minute.
+            shop.restart()
+        shop.expect("select id from public.children", *shop.source("select id from children"))
+
+
+@scenario
+@only_on("8.0", "8.4", "9")
+def a_generated_key_that_the_catalog_hides_is_the_tables_key(shop):
+    shop.use_own_server("--show-gipk-in-create-table-and-information-schema=OFF")
+    shop.source("""set sql_generate_invisible_primary_key = 1;
+        create table log(n int); insert into log values (1)""")
+    shop.start_copy()
+    shop.expect("select n from shop.log", 1)
+    shop.source("insert into log values (2)")
+    shop.expect("select n from shop.log", 1, 2)
+    assert not shop.events("log", "t")
 
 
 main()

@@ -90,12 +90,15 @@ def cutover_names_what_postgres_does_differently(shop):
     shop.source("""create table posts(id int primary key, body longtext, slug varchar(50),
             at datetime default current_timestamp, short float default 1.25,
             fine float default 1.2345678, kind varbinary(9) default 'any',
-            key(body(10)), unique key(slug(3)));
+            round float default 1000001, key(body(10)), unique key(slug(3)));
+        insert into posts(id) values (7);
         create table grouped(g int, id int auto_increment, primary key(g, id)) engine = myisam""")
-    shop.start_copy("posts", "grouped")
+    shop.start_copy("grouped")
+    shop.expect("select id from shop.posts", 7)
     text = verb(shop, "cutover", 1)
     for each in ("substr(body, 1, 10)", "unique index slug covers only a prefix", "time zone",
                  "column short the default '1.25'", "column fine lacks the source's default",
+                 "column round lacks the source's default",
                  "column id lacks the source's counter for each group"):
         assert each in text, (each, text)
     assert "INDEX ON" not in text, text

@@ -75,6 +75,7 @@ struct stream_start {
     // if the server still has the binlog file that was read.
     bool prefers_places = false;
     gtid_history history = {};  // MariaDB's transactions that the source has not missed
+    bool is_mariadb = false;
 };
 
 class assembler {

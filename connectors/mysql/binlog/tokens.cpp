@@ -26,8 +26,13 @@ char unescaped(char letter) {
 
 }  // namespace
 
-token_reader::token_reader(std::string_view text, std::uint64_t sql_mode, std::string_view database)
-    : rest_(text), sql_mode_(sql_mode), database_(database), next_(read()) {}
+token_reader::token_reader(std::string_view text, std::uint64_t sql_mode, std::string_view database,
+                           bool is_mariadb)
+    : rest_(text),
+      sql_mode_(sql_mode),
+      database_(database),
+      is_mariadb_(is_mariadb),
+      next_(read()) {}
 
 void token_reader::skip_comments() {
     const auto skip_past = [&](std::string_view end, std::size_t from) {
@@ -39,7 +44,7 @@ void token_reader::skip_comments() {
                                 (rest_.size() == 2 || static_cast<unsigned char>(rest_[2]) <= ' ');
         if (static_cast<unsigned char>(rest_.front()) <= ' ') {
             rest_.remove_prefix(1);
-        } else if (rest_.starts_with("/*!") || rest_.starts_with("/*M!")) {
+        } else if (rest_.starts_with("/*!") || (is_mariadb_ && rest_.starts_with("/*M!"))) {
             // The server logs those that it has not executed as plain comments.
             skip_past("!", 2);
             while (!rest_.empty() && base::is_digit(rest_.front()))

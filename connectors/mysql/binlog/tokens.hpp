@@ -20,7 +20,8 @@ class token_reader {
     };
 
     // `sql_mode` has the server's bits. `database` is that of names without one.
-    token_reader(std::string_view text, std::uint64_t sql_mode, std::string_view database);
+    token_reader(std::string_view text, std::uint64_t sql_mode, std::string_view database,
+                 bool is_mariadb = true);
 
     const token& peek() const { return next_; }
     token take();
@@ -46,6 +47,7 @@ class token_reader {
     std::string_view rest_;
     std::uint64_t sql_mode_;
     std::string_view database_;
+    bool is_mariadb_;             // only it executes /*M! ... */
     bool is_in_comment_ = false;  // inside /*! ... */, whose text the server executes
     int depth_ = 0;
     token next_;

@@ -123,6 +123,16 @@ result<bool> writes_other_tables(session& server, const table_name& name) {
     return !rows->empty();
 }
 
+result<std::vector<std::string>> list_generated_columns(session& server, const table_name& name) {
+    const auto rows = server.query("SELECT COLUMN_NAME FROM information_schema.COLUMNS" +
+                                   about_table(name) + " AND GENERATION_EXPRESSION <> ''");
+    if (!rows) return pass(rows);
+    std::vector<std::string> out;
+    for (const auto& row : *rows)
+        out.push_back(row[0]);
+    return out;
+}
+
 result<std::vector<table_name>> list_child_tables(session& server) {
     const auto rows = server.query(
         "SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.KEY_COLUMN_USAGE WHERE "

@@ -33,10 +33,10 @@ result<std::string> rival_watch::check(const connection_settings& login, session
     for (const auto& each : rivals_) {
         const auto known = read_server_facts(current);
         if (!known) return pass(known);
-        if (known->has_transactions_of(each.facts)) continue;
+        if (known->has_gtids() && known->has_transactions_of(each.facts)) continue;
         problem_ = each.address +
-                   " is writable too, and has transactions that the source's server " + address +
-                   " lacks; make the former primary read-only";
+                   " is writable too, and may have transactions that the source's server " +
+                   address + " lacks; make the former primary read-only";
     }
     if (search_.valid()) {
         if (search_.wait_for(std::chrono::seconds(0)) != std::future_status::ready) return problem_;

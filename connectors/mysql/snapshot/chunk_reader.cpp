@@ -150,7 +150,8 @@ result<> chunk_reader::run(const read_job& job) {
     }
     auto charsets = charsets_of(table->definition, charsets_, *server_);
     if (!charsets) return pass(charsets);
-    record_key_ = record_key_of(job.table, table->definition, settings_.events);
+    chosen_key_ = record_key_of(job.table, table->definition, settings_.events);
+    if (chosen_key_ == table->definition.key) chosen_key_.clear();
     const row_query query(job.table, *table, std::move(*charsets));
     return table->definition.key.empty() ? read_keyless(job, query, table->is_innodb)
                                          : read_keyed(job, query);
@@ -193,7 +194,9 @@ bool chunk_reader::add_row(const row_query& query, std::span<const std::string_v
                            chunk& into) const {
     const auto width = query.definition().columns.size();
     into.cells.resize(into.cells.size() + width);
-    into.has_ambiguous_key |= query.is_ambiguous(row, record_key_);
+    // The window compares the table's own key.
+    into.has_ambiguous_key |=
+        query.is_ambiguous(row, query.definition().key) || query.is_ambiguous(row, chosen_key_);
     return query.read_cells(row, std::span(into.cells).last(width), into.memory);
 }
 

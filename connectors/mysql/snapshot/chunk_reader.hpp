@@ -77,7 +77,7 @@ class chunk_reader {
 
     reader_settings settings_;
     charset_catalog charsets_;
-    std::vector<std::uint16_t> record_key_;  // of the job's table
+    std::vector<std::uint16_t> chosen_key_;  // the record key, unless it is the table's own
     std::unique_ptr<session> second_;
     std::mutex mutex_;  // for what follows, and for replacing the sessions
     std::condition_variable changed_;

@@ -65,11 +65,11 @@ void change_writer::note_uncaptured(const table_name& name, const std::string& c
     const auto text =
         cause + ". It writes " + name.text() +
         ", which is not captured. If that table has triggers, their changes are missing";
-    task.host.warn(text);
     const auto neighbor = task.tables.all().lower_bound({name.database, ""});
-    if (neighbor != task.tables.all().end() && neighbor->first.database == name.database &&
-        task.stored.doubt.empty())
-        task.stored.doubt = text;
+    if (neighbor != task.tables.all().end() && neighbor->first.database == name.database)
+        task.note_doubt(text);
+    else
+        task.host.warn(text);
 }
 
 result<> change_writer::follow_missing(const transaction& committed) {
@@ -182,7 +182,9 @@ void change_writer::write_truncate(table_state& table) {
     // Without a definition, no row was delivered.
     if (!table.definition && !table.has_records) return;
     const auto relation = table.relation ? *table.relation : with_.events.describe(table);
-    write_change({.op = cdc::operation::truncate, .of = &relation}, cdc::earlier_delivery::none);
+    const bool is_written = write_change({.op = cdc::operation::truncate, .of = &relation},
+                                         cdc::earlier_delivery::none);
+    if (is_written && table.has_records) with_.events.check_truncate(table);
 }
 
 result<> change_writer::take_event(const cdc::logged_message& logged) {

@@ -157,9 +157,9 @@ result<> opening::check_findings() {
         if (each.unused_rule) task_.rule_problems.push_back(each.text);
         if (each.unfit_key) task_.key_problems[*each.unfit_key] = each.text;
         if (each.loses_changes && !has_no_position && task_.stored.server == task_.facts.identity())
-            task_.stored.doubt =
+            task_.note_doubt(
                 "the topics may lack changes, because the server has not logged "
-                "all of them for a while; `weir verify` shows whether they do";
+                "all of them for a while; `weir verify` shows whether they do");
         // Stop if a rule matches nothing and a formerly hidden column would be sent in clear.
         if ((each.unused_rule && reveals_column(task_)) || each.is == severity::stops_source ||
             (has_no_position && each.is == severity::stops_new_source))
@@ -234,7 +234,9 @@ void opening::follow_earlier_start(table_state& table) {
     if (!is_first_) return;
     events_.follow_options(table);
     if (settings.snapshot.mode == snapshot_mode::always && settings.snapshot.reads(table.name)) {
-        if (settings.events.format == cdc::event_format::exact) events_.truncate(table);
+        if (settings.events.format == cdc::event_format::exact ||
+            std::ranges::any_of(table.reads, &pending_read::truncates))
+            events_.truncate(table);
         table.has_changes = task_.stored.has_snapshot_rows = false;
         table.reads.clear();
         task_.tables.add_read(table, {read_kind::initial});

@@ -28,7 +28,8 @@ stream_start start_of(const task_state& task) {
             .is_same_server = stored.server.empty() || stored.server == task.facts.identity(),
             .takeover = stored.takeover,
             .prefers_places = task.facts.is_mariadb && stored_file(stored, task.facts) != nullptr,
-            .history = stored.history};
+            .history = stored.history,
+            .is_mariadb = task.facts.is_mariadb};
 }
 
 }  // namespace

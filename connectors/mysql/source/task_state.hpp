@@ -41,10 +41,13 @@ struct task_state {
     std::size_t batch_bytes_max = 0;
     task_counts counts = {};
 
-    // A lasting problem of the whole source.
-    void note_doubt(std::string text) {
-        stored.doubt = std::move(text);
-        host.warn(stored.doubt);
+    // Adds a lasting problem of the whole source. The log also has those beyond the first few.
+    void note_doubt(const std::string& text) {
+        constexpr std::size_t size_max = 2000;
+        if (stored.doubt.contains(text)) return;
+        host.warn(text);
+        if (stored.doubt.size() < size_max)
+            stored.doubt.append(stored.doubt.empty() ? "" : "; also, ").append(text);
     }
     cdc::change_place place() const {
         return {.at = lsn_of({file_number(origin.file), origin.offset}), .now_us = now_us};

@@ -142,6 +142,19 @@ result<bool> ddl_follower::shortens_unique_key(const statement& parsed) const {
     });
 }
 
+// A generated key changes with the columns that it is computed from.
+result<bool> ddl_follower::may_change_generated_key(const statement& parsed) const {
+    if (parsed.modified_columns.empty() && !parsed.converts_text) return false;
+    const auto* table = shadowed_table(task_.tables, parsed.tables.front());
+    if (table == nullptr) table = task_.tables.find(parsed.tables.front());
+    if (table == nullptr || !table->definition) return false;
+    const auto generated = list_generated_columns(*task_.server, table->name);
+    if (!generated) return pass(generated);
+    return std::ranges::any_of(events_.key_of(*table), [&](std::size_t index) {
+        return std::ranges::count(*generated, table->definition->columns[index].name) > 0;
+    });
+}
+
 result<> ddl_follower::resolve(statement& parsed) const {
     std::vector<table_name*> names;
     names.reserve(parsed.tables.size());
@@ -159,6 +172,9 @@ result<> ddl_follower::resolve(statement& parsed) const {
     const auto is_shortened = shortens_unique_key(parsed);
     if (!is_shortened) return pass(is_shortened);
     parsed.may_drop_rows |= *is_shortened;
+    const auto changes_key = may_change_generated_key(parsed);
+    if (!changes_key) return pass(changes_key);
+    if (*changes_key) parsed.effect = row_effect::replaces_rows;
     if (parsed.is != verb::drop_database) return {};
     const bool ignores_case = task_.facts.variable("lower_case_table_names") != "0";
     const auto database = ignores_case ? lower_case(parsed.name) : parsed.name;
@@ -205,8 +221,8 @@ void ddl_follower::note_clear_values(const table_state& table, const std::string
                                      const cdc::column_name& renamed) {
     const auto& rules = task_.settings.events.columns;
     const table_state next = {.name = {renamed.schema, renamed.table}};
-    if (!table.has_records || hides(rules, table, column) || !hides(rules, next, renamed.column))
-        return;
+    if (!table.has_records && !table.was_truncated) return;
+    if (hides(rules, table, column) || !hides(rules, next, renamed.column)) return;
     task_.note_doubt("a rule hides " + next.name.text() + "." + renamed.column +
                      ", but earlier records have its values in clear as " + table.name.text() +
                      "." + column + "; to remove them, delete that topic and reset the source");
@@ -253,8 +269,9 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
     auto* table = task_.tables.find(name);
     auto* shadowed = shadowed_table(task_.tables, name);
     if (const auto* captured = shadowed != nullptr ? shadowed : table) {
+        const auto& next = parsed.renames.empty() ? captured->name : parsed.renames.front().second;
         for (const auto& [former, now] : parsed.renamed_columns)
-            note_clear_values(*captured, former, {name.database, captured->name.table, now});
+            note_clear_values(*captured, former, {next.database, next.table, now});
     }
     // pt-online-schema-change creates its table without LIKE.
     if (const auto* known = task_.tables.find_known(name);
@@ -267,8 +284,9 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
     }
     if (shadowed != nullptr) {
         // These tools copy with INSERT IGNORE.
-        shadowed->swap_drops_rows |=
-            parsed.may_drop_rows || parsed.effect == row_effect::replaces_rows;
+        shadowed->swap_drops_rows |= parsed.may_drop_rows ||
+                                     parsed.effect == row_effect::replaces_rows ||
+                                     (parsed.renumbers && shadowed->has_zero_key);
         task_.tables.note_change(*shadowed);
     }
     if (table == nullptr) {
@@ -324,10 +342,11 @@ void ddl_follower::take_name(const table_name& name, const table_state& former) 
             table.hidden_columns = former.hidden_columns;
             inherit_names(former, table);
         }
-        const auto effect = std::exchange(table.swap_drops_rows, false)
+        // The next definition does not show what an earlier swap has narrowed.
+        const bool follows_swap = std::exchange(table.is_swapped, true);
+        const auto effect = std::exchange(table.swap_drops_rows, false) || follows_swap
                                 ? row_effect::replaces_rows
                                 : row_effect::changes_values;
-        table.is_swapped = true;
         return note_altered(table, effect, "was altered by an online schema change");
     }
     events_.renew(table, read_kind::definition);

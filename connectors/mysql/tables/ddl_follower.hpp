@@ -10,7 +10,7 @@ class ddl_follower {
   public:
     ddl_follower(task_state& task, table_events& events) : task_(task), events_(events) {}
 
-    // Spells the statement's names as the server stores them, and completes `may_drop_rows`.
+    // Spells the statement's names as the server stores them, and completes its effects.
     result<> resolve(statement& parsed) const;
     result<> resolve(table_name& name) const;
     // For any resolved DDL but TRUNCATE.
@@ -21,6 +21,7 @@ class ddl_follower {
     result<> resolve_column(const table_name& table, std::string& name) const;
     result<> resolve_columns(statement& parsed) const;
     result<bool> shortens_unique_key(const statement& parsed) const;
+    result<bool> may_change_generated_key(const statement& parsed) const;
     void create(const table_name& name, const statement& parsed);
     void alter(const table_name& name, const statement& parsed);
     void rename(std::span<const std::pair<table_name, table_name>> renames);

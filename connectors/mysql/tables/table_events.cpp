@@ -167,21 +167,24 @@ void table_events::write_definition(table_state& table, const std::string& json,
 }
 
 // In other formats, a header on the next row stands in for an unwrapped truncate event.
-bool table_events::may_drop_truncates(const cdc::relation& table) const {
+bool table_events::check_truncate(table_state& table) {
     const auto& options = task_.settings.events;
-    const auto steps = steps_.of_topic(topic_of(table, options));
-    return !steps.filters.empty() || (options.format == cdc::event_format::exact &&
-                                      (steps.skipped & cdc::operation_bit('t')) != 0);
+    const auto steps = steps_.of_topic(topic_of(describe(table), options));
+    const bool unwraps = (steps.skipped & cdc::operation_bit('t')) != 0;
+    if (steps.filters.empty() && !(unwraps && options.format == cdc::event_format::exact))
+        return true;
+    note_difference(table,
+                    "may keep outdated rows in its topic, because a step of `smt` may drop its "
+                    "truncate events; remove that step first",
+                    true);
+    return false;
 }
 
 void table_events::truncate(table_state& table) {
-    const auto relation = describe(table);
-    if (table.has_records) task_.writer->truncate(relation, task_.place());
-    if (table.has_records && may_drop_truncates(relation))
-        return note_difference(table,
-                               "may keep outdated rows in its topic, because a step of `smt` may "
-                               "drop its truncate events; remove that step first",
-                               true);
+    if (table.has_records) {
+        task_.writer->truncate(describe(table), task_.place());
+        if (!check_truncate(table)) return;
+    }
     table.skipped = 0;
     table.was_truncated |= table.has_records;
     table.has_records = table.has_changes = table.has_extra_rows = false;

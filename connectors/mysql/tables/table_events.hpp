@@ -53,6 +53,8 @@ class table_events {
     void note_whole_read(table_state& table);
     void note_ambiguous_key(table_state& table);
     void truncate(table_state& table);
+    // After a truncate event: whether it is certain to pass the steps. If not, that is a problem.
+    bool check_truncate(table_state& table);
     void note_difference(table_state& table, std::string reason, bool has_extra_rows);
 
   private:
@@ -60,7 +62,6 @@ class table_events {
     // Stores where its records go, and through which steps. Returns whether the destination may
     // lack deletes: it is a former one, or a step that may have dropped them is gone.
     bool note_route(table_state& table, const cdc::relation& relation) const;
-    bool may_drop_truncates(const cdc::relation& table) const;
     void note_left_topic(const table_state& table);
     void follow_left_topic(table_state& table);
     void follow_filter(table_state& table);

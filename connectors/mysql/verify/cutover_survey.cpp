@@ -4,6 +4,7 @@
 #include <set>
 
 #include "base/text/lists.hpp"
+#include "base/text/numbers.hpp"
 #include "connectors/mysql/server/replica_state.hpp"
 #include "connectors/mysql/verify/create_text.hpp"
 
@@ -62,6 +63,22 @@ result<> list_uncopied(session& server, const std::vector<table_name>& copied,
     return {};
 }
 
+// The catalog shows six digits of a FLOAT. DEFAULT() has all, but needs a row.
+table_definition without_rounded_defaults(session& server, const table_name& name,
+                                          table_definition table) {
+    for (auto& each : table.columns) {
+        if (each.kind != column_kind::float32 || !each.initial) continue;
+        const auto rows = server.query("SELECT DEFAULT(t." + quoted_name(each.name) +
+                                       ") * 1e0 FROM (SELECT 1) one LEFT JOIN " +
+                                       quoted_name(name) + " t ON TRUE LIMIT 1");
+        const auto whole = rows ? base::parse_number<double>(rows->front()[0]) : std::nullopt;
+        const auto shown = base::parse_number<double>(*each.initial);
+        if (whole && shown && static_cast<float>(*whole) != static_cast<float>(*shown))
+            each.initial.reset();
+    }
+    return table;
+}
+
 }  // namespace
 
 result<> check_primary(session& server) {
@@ -81,7 +98,8 @@ result<base::json::value> survey_table(session& server, const table_name& name,
     const auto text = server.query("SHOW CREATE TABLE " + quoted_name(name));
     if (!text) return pass(text);
     if (text->empty()) return fail("the server does not show the table " + name.text());
-    auto out = read_create_text(token_reader(text->front()[1], 0, name.database), table);
+    auto out = read_create_text(token_reader(text->front()[1], 0, name.database),
+                                without_rounded_defaults(server, name, table));
     const auto caseless =
         server.query("SELECT COLUMN_NAME FROM information_schema.COLUMNS WHERE TABLE_SCHEMA = " +
                      quoted_text(name.database) + " AND TABLE_NAME = " + quoted_text(name.table) +

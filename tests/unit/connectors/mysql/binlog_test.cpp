@@ -108,6 +108,10 @@ TEST(mysql_statement, names_its_tables_in_any_spelling) {
               "db.a db.b db.c");
     EXPECT_EQ(names_in("ANALYZE FORMAT=JSON UPDATE history h SET n = 1"), "db.history");
     EXPECT_EQ(names_in("truncate [a].[b c]", 1024), "a.b c");
+    EXPECT_EQ(names_in("alter table .t add n int"), "db.t");
+    EXPECT_EQ(parsed("/*M!100100 truncate t */").is, verb::truncate);
+    EXPECT_EQ(read_statement(token_reader("/*M!999999 x */ truncate t", 0, "db", false)).is,
+              verb::truncate);
     EXPECT_EQ(parsed("create or replace database d").is, verb::drop_database);
     EXPECT_EQ(names_in("LOAD DATA INFILE 'into table x' REPLACE INTO TABLE t"), "db.t");
     for (const auto* each :
