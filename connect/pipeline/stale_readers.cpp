@@ -229,19 +229,6 @@ bool has_unwrapped_rows(const component_list& all, std::string topic) {
     return false;
 }
 
-// The hosts and ports of a source, without its login and database.
-std::string address_of(const component& source) {
-    std::string_view url = source.settings.text("dsn");
-    if (url.empty()) {
-        const auto* port = source.settings.find("database.port");
-        return fmt::format("{}:{}", source.settings.text("database.hostname"),
-                           port != nullptr ? port->integer : 0);
-    }
-    if (const auto at = url.rfind('@'); at != url.npos) url.remove_prefix(at + 1);
-    if (const auto at = url.find("://"); at != url.npos) url.remove_prefix(at + 3);
-    return std::string(url.substr(0, url.find_first_of("/?")));
-}
-
 }  // namespace
 
 bool reads(const component& reader, const std::string& input, const std::string& topic) {
@@ -315,9 +302,8 @@ topic_users users_of(const component_list& all, const component& source, const s
         const bool is_alike = each->type == source.type ||
                               (each->traits.captures_database && source.traits.captures_database);
         if (each != &source && each->kind == source.kind && is_alike && may_write(*each, topic))
-            out.sources.push_back({each->name, each->state_name(),
-                                   each->settings.text("format") == "exact",
-                                   address_of(*each) == address_of(source)});
+            out.sources.push_back(
+                {each->name, each->state_name(), each->settings.text("format") == "exact"});
         out.has_stateful_writer |= each->is_stateful && may_write(*each, topic);
         for (const auto& input : each->from) {
             if (!reads(*each, input, topic)) continue;

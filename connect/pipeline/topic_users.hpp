@@ -39,7 +39,6 @@ struct topic_users {
         std::string name;
         std::string state_name;
         bool is_exact = false;
-        bool has_same_server = false;  // by the text of its options
     };
     std::vector<source> sources;  // the other ones that may write it
     // "KIND.NAME" of a view that reads it, or of a view or Postgres sink behind SQL that reads it.

@@ -218,7 +218,8 @@ def two_databases_whose_names_give_one_topic_are_a_problem(shop):
 @scenario
 def two_sources_that_write_one_table_to_one_topic_are_a_problem(shop):
     def twin(tables):
-        return component("source", "twin", {"dsn": shop.server.dsn(database=""), "format": "exact",
+        dsn = shop.server.dsn().replace("127.0.0.1", "localhost")
+        return component("source", "twin", {"dsn": dsn, "format": "exact",
                                             "topic.prefix": "shop", "tables": tables}, "mysql")
     shop.source("create table other(n int)")
     shop.capture = {"tables": ["marks", "log"]}

@@ -244,4 +244,12 @@ def a_mask_follows_a_table_that_is_named_with_a_leading_dot(shop):
     shop.apply("users", "truncate table .users")
 
 
+@scenario
+def a_mask_follows_a_rename_that_the_binlog_lacks(shop):
+    start_masked(shop)
+    shop.source("""set sql_log_bin = 0; rename table users to people; set sql_log_bin = 1;
+        insert into people values (2, 'private-2')""")
+    shop.expect("select id, email from shop.people", (1, "****"), (2, "****"))
+
+
 main()

@@ -52,6 +52,7 @@ void table_topics::read_part(std::string_view offset) {
     const auto stored = base::json::value::parse(offset).value_or(base::json::value());
     if (part_count_ == 0) {
         inherited_topic_ = stored["inherited"].string();
+        server_ = stored["server"].integer().value_or(0);
         is_after_reset_ = stored["reset"].is_true();
         for (const auto& each : stored["abandoned"].items())
             abandoned_topics_.emplace_back(each.string());
@@ -117,6 +118,7 @@ table_topics::position_map table_topics::take_positions() {
         auto part = json::object({{"topics", std::move(parts[index].topics)}});
         if (!changes_.empty()) part.set("changed", std::move(parts[index].changed));
         if (index == 0 && !inherited_topic_.empty()) part.set("inherited", inherited_topic_);
+        if (index == 0 && server_ != 0) part.set("server", server_);
         if (index == 0 && !abandoned_topics_.empty())
             part.set("abandoned", json::array_of(abandoned_topics_));
         if (index == 0 && is_after_reset_) part.set("reset", true);

@@ -7,6 +7,7 @@
 #include <map>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace weir::connect::worker::core {
@@ -94,6 +95,9 @@ class table_topics {
     // of a table that now has another topic; empty if there is none.
     const std::string& inherited_topic() const { return inherited_topic_; }
     void set_inherited_topic(std::string topic);
+    // Identifies the server that the source reads, if the ids of its tables do not. Otherwise 0.
+    std::int64_t server() const { return server_; }
+    void set_server(std::int64_t id) { has_changed_ |= std::exchange(server_, id) != id; }
 
     // The tables that have had an update or a delete, by name; true: a delete.
     using change_map = std::map<std::string, bool, std::less<>>;
@@ -128,6 +132,7 @@ class table_topics {
     std::vector<std::string> abandoned_topics_;
     std::vector<std::string> moved_from_;  // the topics that tables have left in this run
     std::string inherited_topic_;
+    std::int64_t server_ = 0;
     change_map changes_;
     std::size_t part_count_ = 0;  // that are stored
     bool is_after_reset_ = false;

@@ -336,6 +336,7 @@ void captured_topics::list_unwrapped_changes(const weir_batch& batch) {
 }
 
 void captured_topics::take_load_details(const base::json::value& details) {
+    ledger_.set_server(details["server"].integer().value_or(0));
     partial_ = names_in(details["partial"]);
     unfinished_ = names_in(details["unfinished"]);
     cuts_.set_unfinished(routed_names(unfinished_));

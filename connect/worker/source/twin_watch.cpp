@@ -15,7 +15,7 @@ std::vector<twin_watch::suspect> twin_watch::find_suspects() const {
     if (!ask || source.settings.text("on_difference") == "accept") return out;
     for (const auto& table : ledger_.routes(false)) {
         for (auto& other : ask(source.name, table.topic).sources) {
-            if (other.has_same_server && table.table != 0) out.push_back({table, std::move(other)});
+            if (table.table != 0) out.push_back({table, std::move(other)});
         }
     }
     return out;
@@ -24,6 +24,7 @@ std::vector<twin_watch::suspect> twin_watch::find_suspects() const {
 void twin_watch::judge(const std::vector<suspect>& suspects, const ledger_map& ledgers) {
     std::set<std::tuple<std::string, std::string, std::uint32_t>> written;
     for (const auto& [name, ledger] : ledgers) {
+        if (ledger.server() != ledger_.server()) continue;
         for (const auto& each : ledger.routes(false))
             written.emplace(name, each.topic, each.table);
     }

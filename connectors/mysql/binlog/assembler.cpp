@@ -220,10 +220,11 @@ result<> assembler::add_query(const event& next) {
     current_.facts.thread = query->thread;
     if (query->text == "BEGIN") return add_statement({verb::begin});
     if (current_.is_uncommitted_alter) return add_statement({verb::other});
+    const auto logged_size = query->text.size();
     const auto text = ask_.to_utf8(std::move(query->text), query->collation);
     if (!text) return pass(text);
-    auto parsed =
-        read_statement(token_reader(*text, query->sql_mode, query->database, start_.is_mariadb));
+    const token_reader::dialect syntax = {start_.is_mariadb, text->size() != logged_size};
+    auto parsed = read_statement(token_reader(*text, query->sql_mode, query->database, syntax));
     constexpr std::uint64_t strict_modes = 3U << 21U;  // STRICT_TRANS_TABLES, STRICT_ALL_TABLES
     parsed.is_strict = (query->sql_mode & strict_modes) != 0;
     parsed.may_be_temporary = next.is_thread_specific;

@@ -143,16 +143,22 @@ void read_alter_clause(token_reader& tokens, statement& into) {
 }
 
 void read_alter(token_reader& tokens, statement& into) {
-    tokens.skip("online offline");
-    const bool ignores = tokens.accept("ignore");
+    bool ignores = false;
+    for (; tokens.is("online offline ignore"); tokens.take())
+        ignores |= tokens.is("ignore");
     if (!tokens.accept("table")) return;
     tokens.skip("if exists");
     into.is = verb::alter;
     add_table(tokens, into);
     if (into.tables.empty()) return;
     if (ignores) into.effect = row_effect::replaces_rows;
-    if (tokens.accept("wait")) tokens.take();
+    if (tokens.accept("wait")) tokens.skip_number();
     tokens.accept("nowait");
+    // No comma precedes PARTITION BY.
+    for (auto rest = tokens; rest.find("partition");) {
+        rest.take();
+        into.may_drop_rows |= rest.is("by");
+    }
     bool adds = false;
     bool sets_default = false;
     while (!tokens.at_end()) {
@@ -276,7 +282,7 @@ std::vector<std::string> read_name_list(token_reader& tokens) {
 }  // namespace
 
 statement read_statement(token_reader tokens) {
-    const auto whole = tokens;
+    auto whole = tokens;
     statement out;
     // MariaDB's SET STATEMENT variable = value FOR statement.
     if (tokens.accept("set") &&
@@ -314,8 +320,11 @@ statement read_statement(token_reader tokens) {
     if (out.is >= verb::truncate && out.is <= verb::rename && out.tables.empty() &&
         out.renames.empty())
         out.is = verb::call;
-    if (out.is == verb::create || out.is == verb::alter)
+    if (out.is == verb::create || out.is == verb::alter) {
+        // A parent without a database is in that of its child.
+        whole.use_database(out.tables.front().database);
         out.foreign_keys = read_cascading_keys(whole);
+    }
     return out;
 }
 
@@ -333,6 +342,7 @@ std::vector<cascading_key> read_cascading_keys(token_reader tokens) {
         auto key = std::exchange(next, {});
         key.parent = tokens.take_table().value_or(table_name());
         key.parent_columns = read_name_list(tokens);
+        tokens.skip("match full partial simple");
         while (tokens.accept("on")) {
             const bool is_delete = tokens.is("delete");
             tokens.take();

@@ -11,6 +11,7 @@ namespace {
 constexpr std::uint64_t ansi_quotes_mode = 1U << 2U;
 constexpr std::uint64_t mssql_mode = 1U << 10U;
 constexpr std::uint64_t no_backslash_escapes_mode = 1U << 20U;
+constexpr std::string_view no_break_space = "\xc2\xa0";
 
 bool is_word_letter(char letter) {
     return base::is_alphanumeric(letter) || letter == '_' || letter == '$' ||
@@ -27,12 +28,8 @@ char unescaped(char letter) {
 }  // namespace
 
 token_reader::token_reader(std::string_view text, std::uint64_t sql_mode, std::string_view database,
-                           bool is_mariadb)
-    : rest_(text),
-      sql_mode_(sql_mode),
-      database_(database),
-      is_mariadb_(is_mariadb),
-      next_(read()) {}
+                           dialect syntax)
+    : rest_(text), sql_mode_(sql_mode), database_(database), syntax_(syntax), next_(read()) {}
 
 void token_reader::skip_comments() {
     const auto skip_past = [&](std::string_view end, std::size_t from) {
@@ -44,7 +41,9 @@ void token_reader::skip_comments() {
                                 (rest_.size() == 2 || static_cast<unsigned char>(rest_[2]) <= ' ');
         if (static_cast<unsigned char>(rest_.front()) <= ' ') {
             rest_.remove_prefix(1);
-        } else if (rest_.starts_with("/*!") || (is_mariadb_ && rest_.starts_with("/*M!"))) {
+        } else if (syntax_.is_converted && rest_.starts_with(no_break_space)) {
+            rest_.remove_prefix(no_break_space.size());
+        } else if (rest_.starts_with("/*!") || (syntax_.is_mariadb && rest_.starts_with("/*M!"))) {
             // The server logs those that it has not executed as plain comments.
             skip_past("!", 2);
             while (!rest_.empty() && base::is_digit(rest_.front()))
@@ -89,8 +88,9 @@ token_reader::token token_reader::read() {
     if (rest_.empty()) return {};
     if (std::string_view("`'\"").contains(rest_.front())) return read_quoted(rest_.front());
     if (rest_.front() == '[' && (sql_mode_ & mssql_mode) != 0) return read_quoted(']');
-    const auto size =
+    auto size =
         static_cast<std::size_t>(std::ranges::find_if_not(rest_, is_word_letter) - rest_.begin());
+    if (syntax_.is_converted) size = std::min(size, rest_.substr(0, size).find(no_break_space));
     token out = {size > 0 ? kind::word : kind::symbol,
                  std::string(rest_.substr(0, std::max<std::size_t>(size, 1)))};
     rest_.remove_prefix(out.text.size());
@@ -120,6 +120,11 @@ bool token_reader::accept(std::string_view words) {
 
 void token_reader::skip(std::string_view words) {
     while (is(words))
+        take();
+}
+
+void token_reader::skip_number() {
+    while (is("+ - .") || (next_.is == kind::word && base::is_digit(next_.text.front())))
         take();
 }
 

@@ -19,9 +19,17 @@ class token_reader {
         std::string text = {};  // without quotes
     };
 
+    struct dialect {
+        bool is_mariadb = true;     // only it executes /*M! ... */
+        bool is_converted = false;  // from a character set like latin1, where U+00A0 is a blank
+    };
+
     // `sql_mode` has the server's bits. `database` is that of names without one.
+    token_reader(std::string_view text, std::uint64_t sql_mode, std::string_view database)
+        : token_reader(text, sql_mode, database, dialect()) {}
     token_reader(std::string_view text, std::uint64_t sql_mode, std::string_view database,
-                 bool is_mariadb = true);
+                 dialect syntax);
+    void use_database(std::string_view name) { database_ = name; }
 
     const token& peek() const { return next_; }
     token take();
@@ -33,6 +41,8 @@ class token_reader {
     bool is(std::string_view words) const;
     bool accept(std::string_view words);
     void skip(std::string_view words);
+    // A number such as +1.5e-3 is several tokens.
+    void skip_number();
     // Takes tokens until such a word is next, outside further parentheses. False at the end.
     bool find(std::string_view words);
     std::optional<table_name> take_table();
@@ -47,7 +57,7 @@ class token_reader {
     std::string_view rest_;
     std::uint64_t sql_mode_;
     std::string_view database_;
-    bool is_mariadb_;             // only it executes /*M! ... */
+    dialect syntax_;
     bool is_in_comment_ = false;  // inside /*! ... */, whose text the server executes
     int depth_ = 0;
     token next_;

@@ -5,6 +5,7 @@
 #include "connect/cdc/requests/signal.hpp"
 #include "connectors/mysql/server/catalog.hpp"
 #include "connectors/mysql/source/findings.hpp"
+#include "connectors/mysql/tables/definition.hpp"
 
 namespace weir::connectors::mysql {
 namespace {
@@ -227,6 +228,12 @@ void change_writer::adopt(bound_table& table) {
         with_.events.renew(*table.state, with_.task.settings.snapshot.reads(table.name)
                                              ? read_kind::repair
                                              : read_kind::definition);
+        // A rename that the source has missed must not reveal a column.
+        for (const auto& [name, former] : with_.task.tables.all()) {
+            if (name != table.name && former.is_present && !former.hidden_columns.empty() &&
+                resembles(table.layout->definition, former))
+                pass_rules(former, *table.state);
+        }
     }
     with_.events.adopt(*table.state, table.layout->definition);
     table.relation = table.state->relation;

@@ -35,16 +35,6 @@ bool has_matched(const table_book& tables, const cdc::name_pattern& rule) {
     });
 }
 
-// Whether the definition has the columns of `former`, apart from renamed hidden columns.
-bool resembles(const table_definition& definition, const table_state& former) {
-    const auto is_clear = [&](const auto& each) {
-        return std::ranges::count(former.clear_columns, base::lower(each.name)) > 0;
-    };
-    return std::ranges::count_if(definition.columns, is_clear) ==
-               std::ssize(former.clear_columns) &&
-           definition.columns.size() == former.clear_columns.size() + former.hidden_columns.size();
-}
-
 // The columns that records have had hidden, and that the options no longer hide.
 std::vector<std::string> revealed_columns(const table_state& table,
                                           const cdc::column_rules& rules) {
@@ -216,6 +206,7 @@ result<> opening::pass_gap(bool is_purged, const std::string& reason) {
     has_skipped_binlog_ = true;
     for (auto& [name, table] : task_.tables.all()) {
         table.is_altered = true;
+        table.swap_keeps_rows = false;
         table.relation.reset();
         task_.tables.note_change(table);
     }

@@ -8,9 +8,10 @@
 namespace weir::connectors::mysql {
 namespace {
 
-// Also reads the keys of each new parent, whose rows may change by a cascade in turn.
-result<bool> read_keys(session& server, std::vector<table_name> children, cascade_graph& into) {
-    bool has_changed = false;
+// Also reads the keys of each new parent, whose rows may change by a cascade in turn. Returns the
+// tables that it has read.
+result<std::set<table_name>> read_keys(session& server, std::vector<table_name> children,
+                                       cascade_graph& into) {
     std::set<table_name> seen(children.begin(), children.end());
     while (!children.empty()) {
         const auto child = std::move(children.back());
@@ -21,9 +22,9 @@ result<bool> read_keys(session& server, std::vector<table_name> children, cascad
             if (!into.is_parent(each.parent) && seen.insert(each.parent).second)
                 children.push_back(each.parent);
         }
-        has_changed |= into.set_keys(child, std::move(*keys));
+        into.set_keys(child, std::move(*keys));
     }
-    return has_changed;
+    return seen;
 }
 
 }  // namespace
@@ -37,15 +38,55 @@ result<cascade_graph> read_cascade_graph(session& server, const source_settings&
     return out;
 }
 
+std::vector<cascading_key> cascade_watch::keys_of(const table_name& child) const {
+    const auto found = graph_.keys().find(child);
+    return found == graph_.keys().end() ? std::vector<cascading_key>() : found->second;
+}
+
+// Also for a table that is not captured, because a cascade may pass through it.
+void cascade_watch::store_keys(const table_name& child, std::vector<cascading_key> keys) {
+    auto* table = keys.empty() ? task_.tables.find_known(child) : &task_.tables.entry(child);
+    if (table != nullptr && std::exchange(table->foreign_keys, keys) != keys)
+        task_.tables.note_change(*table);
+    graph_.set_keys(child, std::move(keys));
+}
+
 // The catalog may be ahead, so a key stays until a statement in the stream can have dropped it.
-bool cascade_watch::keep_earlier_keys(table_state& table) {
-    const auto found = graph_.keys().find(table.name);
-    auto keys = found == graph_.keys().end() ? std::vector<cascading_key>() : found->second;
-    for (const auto& each : table.foreign_keys) {
-        if (std::ranges::count(keys, each) == 0) keys.push_back(each);
+void cascade_watch::keep_earlier_keys(const table_name& child) {
+    auto keys = keys_of(child);
+    if (const auto* table = task_.tables.find_known(child)) {
+        for (const auto& each : table->foreign_keys) {
+            if (std::ranges::count(keys, each) == 0) keys.push_back(each);
+        }
     }
-    if (std::exchange(table.foreign_keys, keys) != keys) task_.tables.note_change(table);
-    return graph_.set_keys(table.name, std::move(keys));
+    store_keys(child, std::move(keys));
+}
+
+void cascade_watch::rename_table(const table_name& former, const table_name& name) {
+    for (const auto& child : std::set(graph_.children_of(former))) {
+        auto keys = keys_of(child);
+        for (auto& each : keys) {
+            if (each.parent == former) each.parent = name;
+        }
+        store_keys(child, std::move(keys));
+    }
+    auto own = keys_of(former);
+    store_keys(former, {});
+    store_keys(name, std::move(own));
+}
+
+// A key keeps the former name too, because the catalog may have given it the later one already.
+void cascade_watch::rename_column(const table_name& parent, const std::string& former,
+                                  const std::string& name) {
+    for (const auto& child : std::set(graph_.children_of(parent))) {
+        auto keys = keys_of(child);
+        for (auto& each : keys) {
+            if (each.parent == parent && std::ranges::count(each.parent_columns, former) > 0 &&
+                std::ranges::count(each.parent_columns, name) == 0)
+                each.parent_columns.push_back(name);
+        }
+        store_keys(child, std::move(keys));
+    }
 }
 
 result<> cascade_watch::load() {
@@ -56,13 +97,19 @@ result<> cascade_watch::load() {
 }
 
 void cascade_watch::join_stored_keys() {
-    for (auto& [name, table] : task_.tables.all()) {
-        if (table.is_present) keep_earlier_keys(table);
+    std::set<table_name> children;
+    for (const auto& [name, keys] : graph_.keys())
+        children.insert(name);
+    for (const auto& [name, table] : task_.tables.all()) {
+        if (!table.foreign_keys.empty()) children.insert(name);
     }
+    for (const auto& each : children)
+        keep_earlier_keys(each);
 }
 
 result<bool> cascade_watch::follow(const statement& parsed) {
     if (parsed.is == verb::truncate) return false;
+    const auto version = graph_.version();
     auto names = parsed.tables;
     // The keys of its children follow a renamed table or column.
     const auto add_children = [&](const table_name& parent) {
@@ -75,26 +122,36 @@ result<bool> cascade_watch::follow(const statement& parsed) {
         names.push_back(former);
         names.push_back(name);
     }
+    for (const auto& [former, name] : parsed.renamed_columns)
+        rename_column(parsed.tables.front(), former, name);
+    for (const auto& [former, name] : parsed.renames)
+        rename_table(former, name);
     std::erase_if(names, [&](const table_name& each) {
         return !task_.settings.captures(each) && !graph_.is_parent(each) &&
                !graph_.keys().contains(each);
     });
-    auto has_changed = read_keys(*task_.server, names, graph_);
-    if (!has_changed) return has_changed;
-    for (const auto& each : names) {
-        auto* table = task_.tables.find(each);
-        if (table == nullptr) continue;
-        if (!parsed.renames.empty()) table->foreign_keys.clear();
-        for (const auto& dropped : parsed.dropped_constraints) {
-            std::erase_if(table->foreign_keys, [&](const cascading_key& key) {
-                return key.name.empty() || base::equals_ignoring_case(key.name, dropped);
-            });
-        }
-        if (!parsed.foreign_keys.empty() && parsed.tables.front() == each)
-            std::ranges::copy(parsed.foreign_keys, std::back_inserter(table->foreign_keys));
-        *has_changed |= keep_earlier_keys(*table);
+    for (const auto& each : names)
+        follow_constraints(each, parsed);
+    const auto read = read_keys(*task_.server, names, graph_);
+    if (!read) return pass(read);
+    for (const auto& each : *read)
+        keep_earlier_keys(each);
+    return graph_.version() != version;
+}
+
+void cascade_watch::follow_constraints(const table_name& child, const statement& parsed) {
+    const bool is_subject = parsed.renames.empty() ? std::ranges::count(parsed.tables, child) > 0
+                                                   : parsed.renames.front().second == child;
+    if (!is_subject || parsed.is == verb::rename) return;
+    const bool stays = parsed.is == verb::alter || (parsed.is == verb::create && parsed.may_exist);
+    auto keys = stays ? keys_of(child) : std::vector<cascading_key>();
+    for (const auto& dropped : parsed.dropped_constraints) {
+        std::erase_if(keys, [&](const cascading_key& key) {
+            return key.name.empty() || base::equals_ignoring_case(key.name, dropped);
+        });
     }
-    return has_changed;
+    std::ranges::copy(parsed.foreign_keys, std::back_inserter(keys));
+    store_keys(child, std::move(keys));
 }
 
 void cascade_watch::act(std::span<const cascade_graph::effect> effects, const table_name& parent) {

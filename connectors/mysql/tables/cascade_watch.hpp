@@ -18,13 +18,19 @@ class cascade_watch {
     result<> load();
     // Once the tables are surveyed: adds their stored keys, and stores those of the catalog.
     void join_stored_keys();
-    // Returns whether any key has changed.
+    // Returns whether any key may have changed.
     result<bool> follow(const statement& parsed);
     const cascade_graph& graph() const { return graph_; }
     void act(std::span<const cascade_graph::effect> effects, const table_name& parent);
 
   private:
-    bool keep_earlier_keys(table_state& table);
+    std::vector<cascading_key> keys_of(const table_name& child) const;
+    void store_keys(const table_name& child, std::vector<cascading_key> keys);
+    void keep_earlier_keys(const table_name& child);
+    void rename_table(const table_name& former, const table_name& name);
+    void rename_column(const table_name& parent, const std::string& former,
+                       const std::string& name);
+    void follow_constraints(const table_name& child, const statement& parsed);
 
     task_state& task_;
     table_events& events_;

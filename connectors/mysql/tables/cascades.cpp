@@ -11,9 +11,9 @@ struct cascade_graph::walk {
     std::vector<effect> effects;
 };
 
-bool cascade_graph::set_keys(const table_name& child, std::vector<cascading_key> keys) {
+void cascade_graph::set_keys(const table_name& child, std::vector<cascading_key> keys) {
     auto& known = keys_[child];
-    const bool differs = known != keys;
+    if (known != keys) ++version_;
     for (const auto& each : known) {
         children_[each.parent].erase(child);
         if (children_[each.parent].empty()) children_.erase(each.parent);
@@ -22,7 +22,6 @@ bool cascade_graph::set_keys(const table_name& child, std::vector<cascading_key>
     for (const auto& each : known)
         children_[each.parent].insert(child);
     if (known.empty()) keys_.erase(child);
-    return differs;
 }
 
 const std::set<table_name>& cascade_graph::children_of(const table_name& parent) const {

@@ -16,8 +16,9 @@ class cascade_graph {
         std::string constraint;
     };
 
-    // Returns whether the keys differ from those before.
-    bool set_keys(const table_name& child, std::vector<cascading_key> keys);
+    void set_keys(const table_name& child, std::vector<cascading_key> keys);
+    // Grows when any keys change.
+    std::uint64_t version() const { return version_; }
     bool is_parent(const table_name& table) const { return children_.contains(table); }
     const std::set<table_name>& children_of(const table_name& parent) const;
     const std::map<table_name, std::vector<cascading_key>>& keys() const { return keys_; }
@@ -37,6 +38,7 @@ class cascade_graph {
 
     std::map<table_name, std::vector<cascading_key>> keys_;  // by child
     std::map<table_name, std::set<table_name>> children_;
+    std::uint64_t version_ = 0;
 };
 
 }  // namespace weir::connectors::mysql

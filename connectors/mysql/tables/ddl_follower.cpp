@@ -48,6 +48,13 @@ bool hides(const cdc::column_rules& rules, const table_state& table, const std::
            rules.change_of(only, only.columns.front()) != nullptr;
 }
 
+bool modifies(const statement& parsed, const column_definition& column) {
+    return (parsed.converts_text && !column.charset.empty()) ||
+           std::ranges::any_of(parsed.modified_columns, [&](const std::string& each) {
+               return base::equals_ignoring_case(each, column.name);
+           });
+}
+
 // Integers keep their values in a strict mode, and migrations often widen them in several steps.
 bool modifies_key(const table_state& table, std::span<const std::uint16_t> key,
                   const statement& parsed) {
@@ -55,10 +62,19 @@ bool modifies_key(const table_state& table, std::span<const std::uint16_t> key,
         const auto& column = table.definition->columns[index];
         const bool stays_integer = column.kind == column_kind::integer && parsed.sets_only_integers;
         if (stays_integer && parsed.is_strict && !table.is_key_modified) return false;
-        return (parsed.converts_text && !column.charset.empty()) ||
-               std::ranges::any_of(parsed.modified_columns, [&](const std::string& each) {
-                   return base::equals_ignoring_case(each, column.name);
-               });
+        return modifies(parsed, column);
+    });
+}
+
+// Definitions do not show a rounding, the order of a SET's labels, or bytes that were cut off.
+bool changes_key_unseen(const table_state& table, std::span<const std::uint16_t> key,
+                        const statement& parsed) {
+    using enum column_kind;
+    return std::ranges::any_of(key, [&](std::size_t index) {
+        const auto& column = table.definition->columns[index];
+        const bool may_change = column.kind == float32 || column.kind == float64 ||
+                                column.kind == set || (column.kind == binary && !parsed.is_strict);
+        return may_change && modifies(parsed, column);
     });
 }
 
@@ -123,12 +139,21 @@ result<> ddl_follower::resolve_columns(statement& parsed) const {
 }
 
 // For the table of an online schema change, which then drops the rows that have become duplicates.
-result<bool> ddl_follower::shortens_unique_key(const statement& parsed) const {
-    if (parsed.dropped_columns.empty()) return false;
+result<bool> ddl_follower::narrows_unique_key(const statement& parsed) const {
+    if (parsed.dropped_columns.empty() && parsed.modified_columns.empty()) return false;
     const auto* shadowed = shadowed_table(task_.tables, parsed.tables.front());
     if (shadowed == nullptr) return false;
     const auto now = describe_table(*task_.server, shadowed->name);
     if (!now) return now.error().kind == error_kind::temporary ? pass(now) : result<bool>(true);
+    // MODIFY resets a collation that it does not name.
+    const auto may_merge_values = [&](const column_definition& column) {
+        const auto has_column = [&](const auto& index) {
+            return std::ranges::count(index.second, column.name) > 0;
+        };
+        return !column.charset.empty() && modifies(parsed, column) &&
+               std::ranges::any_of(now->unique_indexes, has_column);
+    };
+    if (std::ranges::any_of(now->definition.columns, may_merge_values)) return true;
     return std::ranges::any_of(parsed.dropped_columns, [&](const std::string& dropped) {
         const auto is_dropped = [&](const std::string& name) {
             return base::equals_ignoring_case(name, dropped);
@@ -169,9 +194,9 @@ result<> ddl_follower::resolve(statement& parsed) const {
         if (auto done = resolve(*each); !done) return done;
     }
     if (auto done = resolve_columns(parsed); !done) return done;
-    const auto is_shortened = shortens_unique_key(parsed);
-    if (!is_shortened) return pass(is_shortened);
-    parsed.may_drop_rows |= *is_shortened;
+    const auto is_narrowed = narrows_unique_key(parsed);
+    if (!is_narrowed) return pass(is_narrowed);
+    parsed.may_drop_rows |= *is_narrowed;
     const auto changes_key = may_change_generated_key(parsed);
     if (!changes_key) return pass(changes_key);
     if (*changes_key) parsed.effect = row_effect::replaces_rows;
@@ -247,6 +272,10 @@ void ddl_follower::note_altered(table_state& table, row_effect effect, const std
 
 void ddl_follower::create(const table_name& name, const statement& parsed) {
     const auto* model = parsed.model ? task_.tables.find_known(*parsed.model) : nullptr;
+    if (auto* shadowed = shadowed_table(task_.tables, name)) {
+        shadowed->swap_keeps_rows = !parsed.may_exist && (!parsed.model || model == shadowed);
+        task_.tables.note_change(*shadowed);
+    }
     if (!task_.settings.captures(name)) {
         if (model != nullptr) keep_rules(*model, name);
         return;
@@ -263,6 +292,11 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
         inherit_names(*model, table);
     }
     note_altered(table, parsed.effect, "was filled by a statement");
+}
+
+bool ddl_follower::renews_keys(const table_state& table, const statement& parsed) const {
+    return (parsed.renumbers && table.has_zero_key) ||
+           (table.definition && changes_key_unseen(table, events_.key_of(table), parsed));
 }
 
 void ddl_follower::alter(const table_name& name, const statement& parsed) {
@@ -284,9 +318,11 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
     }
     if (shadowed != nullptr) {
         // These tools copy with INSERT IGNORE.
-        shadowed->swap_drops_rows |= parsed.may_drop_rows ||
-                                     parsed.effect == row_effect::replaces_rows ||
-                                     (parsed.renumbers && shadowed->has_zero_key);
+        auto lenient = parsed;
+        lenient.is_strict = false;
+        if (parsed.may_drop_rows || parsed.effect == row_effect::replaces_rows ||
+            renews_keys(*shadowed, lenient))
+            shadowed->swap_keeps_rows = false;
         task_.tables.note_change(*shadowed);
     }
     if (table == nullptr) {
@@ -303,7 +339,7 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
     const bool hides_key_type = table->definition &&
                                 modifies_key(*table, events_.key_of(*table), parsed) &&
                                 std::exchange(table->is_key_modified, true);
-    const bool has_other_keys = hides_key_type || (parsed.renumbers && table->has_zero_key);
+    const bool has_other_keys = hides_key_type || renews_keys(*table, parsed);
     note_altered(*table, has_other_keys ? row_effect::replaces_rows : parsed.effect, "was altered");
 }
 
@@ -344,9 +380,9 @@ void ddl_follower::take_name(const table_name& name, const table_state& former) 
         }
         // The next definition does not show what an earlier swap has narrowed.
         const bool follows_swap = std::exchange(table.is_swapped, true);
-        const auto effect = std::exchange(table.swap_drops_rows, false) || follows_swap
-                                ? row_effect::replaces_rows
-                                : row_effect::changes_values;
+        const auto effect = std::exchange(table.swap_keeps_rows, false) && !follows_swap
+                                ? row_effect::changes_values
+                                : row_effect::replaces_rows;
         return note_altered(table, effect, "was altered by an online schema change");
     }
     events_.renew(table, read_kind::definition);

@@ -172,6 +172,15 @@ void pass_rules(const table_state& former, table_state& table) {
     inherit_names(former, table);
 }
 
+bool resembles(const table_definition& definition, const table_state& former) {
+    const auto is_clear = [&](const auto& each) {
+        return std::ranges::count(former.clear_columns, base::lower(each.name)) > 0;
+    };
+    return std::ranges::count_if(definition.columns, is_clear) ==
+               std::ssize(former.clear_columns) &&
+           definition.columns.size() == former.clear_columns.size() + former.hidden_columns.size();
+}
+
 std::string inherit_rules(table_state& table, const table_definition& next) {
     std::vector<std::pair<std::string, std::string>> guesses;
     for (const auto& hidden : table.hidden_columns) {

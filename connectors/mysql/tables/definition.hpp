@@ -33,6 +33,8 @@ void note_renamed_columns(table_state& table,
 void inherit_names(const table_state& former, table_state& table);
 // Likewise for a successor or a copy, which must have the same hidden columns.
 void pass_rules(const table_state& former, table_state& table);
+// Whether the definition has the columns of `former`, apart from renamed hidden columns.
+bool resembles(const table_definition& definition, const table_state& former);
 // If a hidden column is gone and the binlog has not shown why, any new column may be that one. They
 // all get its rules. Returns these guesses for a message; empty if there are none.
 std::string inherit_rules(table_state& table, const table_definition& next);

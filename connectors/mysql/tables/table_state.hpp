@@ -45,7 +45,7 @@ struct table_state {
     std::vector<std::string> clear_columns = {};  // in lower case; empty if none is hidden
     std::vector<cascading_key> foreign_keys = {};
     std::vector<std::string> invalid_dates = {};  // NOT NULL columns that had one
-    bool swap_drops_rows = false;  // the table that an online schema change is preparing
+    bool swap_keeps_rows = false;  // the table that an online schema change is preparing
     bool is_swapped = false;       // such a table has replaced it since `definition`
     bool is_key_modified = false;  // by a statement since `definition`
     bool has_records = false;      // since its last truncate event
@@ -72,10 +72,11 @@ struct table_state {
     int unexplained_changes = 0;
     std::int64_t rows_estimate = 0;
 
-    // An absent table is stored while its topic has records, or it has column rules to pass on.
+    // An absent table is stored while its topic has records, or it has rules or cascades to pass
+    // on.
     bool is_needed() const {
         return is_present || has_records || definition_count > 0 || !hidden_columns.empty() ||
-               !table_aliases.empty();
+               !table_aliases.empty() || !foreign_keys.empty();
     }
 };
 

@@ -110,8 +110,19 @@ TEST(mysql_statement, names_its_tables_in_any_spelling) {
     EXPECT_EQ(names_in("truncate [a].[b c]", 1024), "a.b c");
     EXPECT_EQ(names_in("alter table .t add n int"), "db.t");
     EXPECT_EQ(parsed("/*M!100100 truncate t */").is, verb::truncate);
-    EXPECT_EQ(read_statement(token_reader("/*M!999999 x */ truncate t", 0, "db", false)).is,
+    EXPECT_EQ(read_statement(token_reader("/*M!999999 x */ truncate t", 0, "db", {false})).is,
               verb::truncate);
+    EXPECT_EQ(read_statement(token_reader("truncate\u00a0t", 0, "db", {.is_converted = true})).is,
+              verb::truncate);
+    EXPECT_EQ(parsed("alter ignore online table t force").effect, row_effect::replaces_rows);
+    EXPECT_EQ(parsed("alter table t wait +0.5e-1 rename to z").renames.size(), 1U);
+    EXPECT_TRUE(parsed("alter table t engine = innodb partition by hash (a)").may_drop_rows);
+    const auto keys =
+        parsed(
+            "alter table o.c add foreign key (a) references p (a) match simple on delete cascade")
+            .foreign_keys;
+    ASSERT_EQ(keys.size(), 1U);
+    EXPECT_EQ(keys.front().parent.text(), "o.p");
     EXPECT_EQ(parsed("create or replace database d").is, verb::drop_database);
     EXPECT_EQ(names_in("LOAD DATA INFILE 'into table x' REPLACE INTO TABLE t"), "db.t");
     for (const auto* each :

@@ -1,0 +1,77 @@
+"""Goal: the source follows keys, cascades and swaps by the statements in a backlog, although the
+catalog no longer shows them. Method: stop Weir, migrate, and compare the copy with the server."""
+from mysql_pipeline import FAMILY, main
+from sync_pair import scenario
+
+SWAP = """insert ignore into _items_gho select * from items;
+    rename table items to _items_del, _items_gho to items; drop table _items_del"""
+
+
+def after_backlog(shop, statements, *tables):
+    shop.start_copy(*tables)
+    shop.settle()
+    shop.weir.stop()
+    shop.source(statements)
+    shop.run()
+    shop.settle()
+    shop.equal(*tables)
+
+
+@scenario
+def a_cascade_follows_a_parent_that_is_renamed_twice(shop):
+    shop.source(FAMILY)
+    shop.capture = {"on_cascade": "reread"}
+    after_backlog(shop, """rename table parents to second; delete from second where id = 1;
+        rename table second to third""", "children")
+
+
+@scenario
+def a_cascade_follows_a_column_that_is_renamed_twice(shop):
+    shop.source("""create table parents(id int primary key, a int unique);
+        create table children(id int primary key, a int,
+            foreign key (a) references parents(a) on update cascade);
+        insert into parents values (1, 1); insert into children values (1, 1)""")
+    shop.capture = {"on_cascade": "reread"}
+    after_backlog(shop, """alter table parents rename column a to b; update parents set b = 2;
+        alter table parents rename column b to c""", "children")
+
+
+@scenario
+def a_cascade_passes_through_a_table_that_is_not_captured(shop):
+    shop.source(FAMILY + """create table toys(id int primary key, child int,
+            foreign key (child) references children(id) on delete cascade);
+        insert into toys select id, id from children""")
+    shop.capture = {"on_cascade": "reread", "tables": ["toys", "marks"]}
+    after_backlog(shop, """delete from parents where id = 1;
+        alter table children drop foreign key belongs""", "toys")
+
+
+@scenario
+def a_key_whose_values_change_within_its_type_leaves_no_row(shop):
+    shop.source("""create table a(id double primary key); insert into a values (1.26);
+        create table b(id set('x', 'y') primary key); insert into b values ('x,y');
+        create table c(id varbinary(9) primary key); insert into c values ('abc')""")
+    after_backlog(shop, """alter table a modify id double(5, 1), algorithm = copy;
+        alter table b modify id set('y', 'x');
+        set sql_mode = ''; alter table c modify id varbinary(2)""", "a", "b")
+    shop.expect("select encode(id, 'escape') from shop.c", "ab")
+
+
+@scenario
+def a_swap_that_resets_a_collation_leaves_no_row(shop):
+    shop.source("""create table items(id int primary key,
+        s varchar(9) collate utf8mb4_bin unique) charset utf8mb4;
+        insert into items values (1, 'a'), (2, 'A')""")
+    after_backlog(shop, """create table _items_gho like items;
+        alter table _items_gho modify s varchar(40);""" + SWAP, "items")
+
+
+@scenario
+def a_swap_that_began_before_the_source_leaves_no_row(shop):
+    shop.source("""create table items(id int primary key, n int);
+        insert into items values (1, 7), (2, 7);
+        create table _items_gho like items; alter table _items_gho add unique(n)""")
+    after_backlog(shop, SWAP, "items")
+
+
+main()
