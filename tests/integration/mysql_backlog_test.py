@@ -1,10 +1,18 @@
 """Goal: the source follows keys, cascades and swaps by the statements in a backlog, although the
 catalog no longer shows them. Method: stop Weir, migrate, and compare the copy with the server."""
+import json
+
 from mysql_pipeline import FAMILY, main
+from reading import read_to_end
 from sync_pair import scenario
 
 SWAP = """insert ignore into _items_gho select * from items;
     rename table items to _items_del, _items_gho to items; drop table _items_del"""
+
+
+def last_position(shop, table):
+    records = read_to_end(shop.weir.address, "connect-offsets", 1, fetch_wait_max_ms=10)
+    return json.loads([each.value() for each in records if table.encode() in each.key()][-1])
 
 
 def after_backlog(shop, statements, *tables):
@@ -32,7 +40,7 @@ def a_cascade_follows_a_column_that_is_renamed_twice(shop):
             foreign key (a) references parents(a) on update cascade);
         insert into parents values (1, 1); insert into children values (1, 1)""")
     shop.capture = {"on_cascade": "reread"}
-    after_backlog(shop, """alter table parents rename column a to b; update parents set b = 2;
+    after_backlog(shop, """alter table parents rename column A to b; update parents set b = 2;
         alter table parents rename column b to c""", "children")
 
 
@@ -72,6 +80,63 @@ def a_swap_that_began_before_the_source_leaves_no_row(shop):
         insert into items values (1, 7), (2, 7);
         create table _items_gho like items; alter table _items_gho add unique(n)""")
     after_backlog(shop, SWAP, "items")
+
+
+@scenario
+def a_new_table_follows_the_cascades_of_its_parent(shop):
+    shop.source(FAMILY)
+    shop.capture = {"on_cascade": "reread", "tables": ["toys", "marks"]}
+    shop.start_copy()
+    shop.apply("toys", """create table toys(id int primary key, child int,
+            foreign key (child) references children(id) on delete cascade);
+        insert into toys select id, id from children""")
+    shop.apply("toys", "delete from parents where id = 1")
+
+
+@scenario
+def an_unnamed_key_outlasts_the_drop_of_another_constraint(shop):
+    shop.source("""create table parents(id int primary key); insert into parents values (1), (2);
+        create table children(id int primary key, constraint positive check (id > 0));
+        insert into children values (1), (2)""")
+    shop.capture = {"on_cascade": "reread"}
+    after_backlog(shop, """
+        alter table children add foreign key (id) references parents(id) on delete cascade;
+        alter table children drop constraint positive; delete from parents where id = 1;
+        alter table children drop foreign key children_ibfk_1""", "children")
+
+
+@scenario
+def a_key_that_the_server_lacks_is_forgotten(shop):
+    shop.source("create table parents(id int primary key); insert into parents values (1), (2)")
+    shop.start_copy("parents")
+    shop.apply("children", """create table children(id int primary key,
+            foreign key (id) references parents(id) on delete cascade) engine = myisam;
+        insert into children values (1), (2)""")
+    shop.until(lambda: last_position(shop, "children")["foreign_keys"] == [], "the key is gone")
+    shop.apply("parents", "delete from parents where id = 1")
+    shop.settle()
+    assert not shop.source_problems()
+
+
+@scenario
+def a_swap_that_narrows_a_unique_column_leaves_no_row(shop):
+    shop.source("""create table items(id int primary key, s varbinary(9) unique);
+        insert into items values (1, 'abc'), (2, 'abd')""")
+    shop.start_copy()
+    shop.expect("select id from shop.items", 1, 2)
+    shop.weir.stop()
+    shop.source("""create table _items_gho like items;
+        alter table _items_gho change s t varbinary(2);""" + SWAP)
+    shop.run()
+    shop.expect("select id from shop.items", 1)
+
+
+@scenario
+def a_dry_run_of_another_tool_does_not_hide_a_new_unique_key(shop):
+    shop.source("""create table items(id int primary key, n int);
+        insert into items values (1, 7), (2, 7)""")
+    after_backlog(shop, """create table _items_gho like items; alter table _items_gho add unique(n);
+        create table _items_new like items; drop table _items_new;""" + SWAP, "items")
 
 
 main()

@@ -250,6 +250,7 @@ def a_mask_follows_a_rename_that_the_binlog_lacks(shop):
     shop.source("""set sql_log_bin = 0; rename table users to people; set sql_log_bin = 1;
         insert into people values (2, 'private-2')""")
     shop.expect("select id, email from shop.people", (1, "****"), (2, "****"))
+    shop.reports("shop.people has appeared without a statement")
 
 
 main()

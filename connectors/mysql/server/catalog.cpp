@@ -151,8 +151,7 @@ result<std::vector<cascading_key>> read_cascades(session& server, const table_na
     const auto rows = server.query("SHOW CREATE TABLE " + quoted_name(child));
     if (rows && !rows->empty())
         return read_cascading_keys(token_reader(rows->front()[1], 0, child.database));
-    if (rows || is_missing_table(rows.error()) || rows.error().code == server_code::table_denied)
-        return {};
+    if (rows || is_missing_table(rows.error())) return {};
     return pass(rows);
 }
 

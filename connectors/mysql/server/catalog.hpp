@@ -35,7 +35,7 @@ result<bool> writes_other_tables(session& server, const table_name& name);
 
 // The tables that have a foreign key.
 result<std::vector<table_name>> list_child_tables(session& server);
-// Empty if the table does not exist or is not readable.
+// Empty if the table does not exist.
 result<std::vector<cascading_key>> read_cascades(session& server, const table_name& child);
 
 }  // namespace weir::connectors::mysql

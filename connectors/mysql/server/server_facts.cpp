@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/text/java_hash.hpp"
 #include "base/text/numbers.hpp"
 
 namespace weir::connectors::mysql {
@@ -29,7 +30,7 @@ result<server_facts> read_variables(session& server) {
     server_facts out = {.is_mariadb = server.is_mariadb()};
     const auto rows = server.query(
         "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('version', 'server_id', 'server_uuid', "
-        "'gtid_mode', 'log_bin', "
+        "'hostname', 'port', 'gtid_mode', 'log_bin', "
         "'binlog_format', 'binlog_row_image', 'binlog_row_metadata', 'binlog_expire_logs_seconds', "
         "'sync_binlog', "
         "'log_slave_updates', 'log_replica_updates', 'slave_preserve_commit_order', "
@@ -105,6 +106,8 @@ result<server_facts> read_server_facts(session& server) {
     auto read = read_variables(server);
     if (!read) return read;
     auto& out = *read;
+    out.fingerprint = base::java_hash(
+        out.identity().append(out.variable("hostname")).append(out.variable("port")));
     if (auto done = read_binlog_facts(server, out); !done) return pass(done);
     auto replica = read_replica_state(server);
     if (!replica) return pass(replica);

@@ -27,6 +27,7 @@ struct server_facts {
     std::string included_databases = {};        // binlog_do_db
     std::string ignored_databases = {};
     replica_state replica = {};
+    std::int32_t fingerprint = 0;  // also differs between MariaDB servers with one server_id
 
     // Empty if the server lacks it.
     std::string_view variable(std::string_view name) const;

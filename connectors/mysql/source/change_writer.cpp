@@ -230,9 +230,13 @@ void change_writer::adopt(bound_table& table) {
                                              : read_kind::definition);
         // A rename that the source has missed must not reveal a column.
         for (const auto& [name, former] : with_.task.tables.all()) {
-            if (name != table.name && former.is_present && !former.hidden_columns.empty() &&
-                resembles(table.layout->definition, former))
-                pass_rules(former, *table.state);
+            if (name == table.name || !former.is_present || former.hidden_columns.empty() ||
+                !resembles(table.layout->definition, former))
+                continue;
+            pass_rules(former, *table.state);
+            with_.task.note_doubt("table " + table.name.text() +
+                                  " has appeared without a statement and may have the rows of " +
+                                  name.text() + ", so it gets the column rules of that table");
         }
     }
     with_.events.adopt(*table.state, table.layout->definition);

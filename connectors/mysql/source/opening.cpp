@@ -206,7 +206,7 @@ result<> opening::pass_gap(bool is_purged, const std::string& reason) {
     has_skipped_binlog_ = true;
     for (auto& [name, table] : task_.tables.all()) {
         table.is_altered = true;
-        table.swap_keeps_rows = false;
+        table.safe_shadow.clear();
         table.relation.reset();
         task_.tables.note_change(table);
     }

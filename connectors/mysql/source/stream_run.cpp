@@ -93,6 +93,9 @@ result<> stream_run::watch_server() {
     if (task_.stored.by_gtid && !task_.facts.is_mariadb) {
         if (auto watched = watch_gtids(); !watched) return watched;
     }
+    if (stream_.committed() == nullptr) {
+        if (auto settled = cascades_.settle(stream_.place()); !settled) return settled;
+    }
     auto replica = read_replica_state(*task_.server);
     if (!replica) return pass(replica);
     if (const auto known = task_.facts.unlogged_progress(); known && *known != replica->progress)

@@ -90,10 +90,8 @@ std::string task_report::describe_topics(sdk::source_batch& into) {
         task_.tables.status_version())
         update_topics();
     into.set_loading(loading_);
-    if (server_ != task_.stored.server) {
-        server_ = task_.stored.server;
+    if (std::exchange(server_, task_.facts.fingerprint) != task_.facts.fingerprint)
         are_details_due_ = true;
-    }
     const auto truncates = task_.writer->truncates();
     const bool gives_topics = !into.open && !due_topics_.empty();
     if (!std::exchange(are_details_due_, false) && !gives_topics && truncates.empty()) return {};
@@ -116,7 +114,7 @@ std::string task_report::describe_topics(sdk::source_batch& into) {
             {{"topic", each.topic}, {"run", each.run}, {"spares", spared[each.topic] > 0}}));
     return tree::object(
                {{"ids", std::move(ids)},
-                {"server", base::java_hash(server_)},
+                {"server", server_},
                 {"untruncated", tree::array_of(gives_topics ? std::exchange(untruncated_, {})
                                                             : std::vector<std::string>())},
                 {"partial", tree::array_of(partial_)},

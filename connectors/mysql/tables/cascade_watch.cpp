@@ -8,7 +8,7 @@
 namespace weir::connectors::mysql {
 namespace {
 
-// Also reads the keys of each new parent, whose rows may change by a cascade in turn. Returns the
+// Also reads the keys of each parent, whose rows may change by a cascade in turn. Returns the
 // tables that it has read.
 result<std::set<table_name>> read_keys(session& server, std::vector<table_name> children,
                                        cascade_graph& into) {
@@ -17,10 +17,11 @@ result<std::set<table_name>> read_keys(session& server, std::vector<table_name> 
         const auto child = std::move(children.back());
         children.pop_back();
         auto keys = read_cascades(server, child);
+        // Only the stream shows the keys of a table that the user may not read.
+        if (!keys && keys.error().code == server_code::table_denied) continue;
         if (!keys) return pass(keys);
         for (const auto& each : *keys) {
-            if (!into.is_parent(each.parent) && seen.insert(each.parent).second)
-                children.push_back(each.parent);
+            if (seen.insert(each.parent).second) children.push_back(each.parent);
         }
         into.set_keys(child, std::move(*keys));
     }
@@ -54,9 +55,12 @@ void cascade_watch::store_keys(const table_name& child, std::vector<cascading_ke
 // The catalog may be ahead, so a key stays until a statement in the stream can have dropped it.
 void cascade_watch::keep_earlier_keys(const table_name& child) {
     auto keys = keys_of(child);
+    unsettled_.erase(child);
     if (const auto* table = task_.tables.find_known(child)) {
         for (const auto& each : table->foreign_keys) {
-            if (std::ranges::count(keys, each) == 0) keys.push_back(each);
+            if (std::ranges::count(keys, each) > 0) continue;
+            unsettled_.try_emplace(child, catalog_keys{keys, std::nullopt});
+            keys.push_back(each);
         }
     }
     store_keys(child, std::move(keys));
@@ -81,12 +85,36 @@ void cascade_watch::rename_column(const table_name& parent, const std::string& f
     for (const auto& child : std::set(graph_.children_of(parent))) {
         auto keys = keys_of(child);
         for (auto& each : keys) {
-            if (each.parent == parent && std::ranges::count(each.parent_columns, former) > 0 &&
-                std::ranges::count(each.parent_columns, name) == 0)
+            const auto has_column = [&](const std::string& wanted) {
+                return std::ranges::any_of(each.parent_columns, [&](const auto& column) {
+                    return base::equals_ignoring_case(column, wanted);
+                });
+            };
+            if (each.parent == parent && has_column(former) && !has_column(name))
                 each.parent_columns.push_back(name);
         }
         store_keys(child, std::move(keys));
     }
+}
+
+result<> cascade_watch::settle(const binlog_place& delivered) {
+    std::optional<binlog_place> end;
+    for (auto each = unsettled_.begin(); each != unsettled_.end();) {
+        auto& [child, catalog] = *each;
+        if (!catalog.binlog_end && !end) {
+            const auto read = read_binlog_end(*task_.server);
+            if (!read) return pass(read);
+            end = *read;
+        }
+        if (!catalog.binlog_end) catalog.binlog_end = end;
+        if (delivered < *catalog.binlog_end) {
+            ++each;
+            continue;
+        }
+        store_keys(child, std::move(catalog.keys));
+        each = unsettled_.erase(each);
+    }
+    return {};
 }
 
 result<> cascade_watch::load() {
@@ -145,9 +173,10 @@ void cascade_watch::follow_constraints(const table_name& child, const statement&
     if (!is_subject || parsed.is == verb::rename) return;
     const bool stays = parsed.is == verb::alter || (parsed.is == verb::create && parsed.may_exist);
     auto keys = stays ? keys_of(child) : std::vector<cascading_key>();
+    // A key whose name the server has chosen stays until settle() finds that it is gone.
     for (const auto& dropped : parsed.dropped_constraints) {
         std::erase_if(keys, [&](const cascading_key& key) {
-            return key.name.empty() || base::equals_ignoring_case(key.name, dropped);
+            return base::equals_ignoring_case(key.name, dropped);
         });
     }
     std::ranges::copy(parsed.foreign_keys, std::back_inserter(keys));

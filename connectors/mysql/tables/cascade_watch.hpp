@@ -20,10 +20,17 @@ class cascade_watch {
     void join_stored_keys();
     // Returns whether any key may have changed.
     result<bool> follow(const statement& parsed);
+    // Drops the keys that the catalog has lacked, once the stream has caught up with it.
+    result<> settle(const binlog_place& delivered);
     const cascade_graph& graph() const { return graph_; }
     void act(std::span<const cascade_graph::effect> effects, const table_name& parent);
 
   private:
+    struct catalog_keys {
+        std::vector<cascading_key> keys;
+        std::optional<binlog_place> binlog_end;  // at some time after they were read
+    };
+
     std::vector<cascading_key> keys_of(const table_name& child) const;
     void store_keys(const table_name& child, std::vector<cascading_key> keys);
     void keep_earlier_keys(const table_name& child);
@@ -35,6 +42,7 @@ class cascade_watch {
     task_state& task_;
     table_events& events_;
     cascade_graph graph_;
+    std::map<table_name, catalog_keys> unsettled_;  // the graph has more keys of these tables
 };
 
 }  // namespace weir::connectors::mysql

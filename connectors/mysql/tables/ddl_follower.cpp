@@ -55,6 +55,31 @@ bool modifies(const statement& parsed, const column_definition& column) {
            });
 }
 
+// Whether modifying the column may make unique values equal in a way that definitions do not show,
+// as by resetting a collation. `now` may be from before or after the statement.
+bool may_merge_values(const described_table& now, const std::string& name,
+                      const statement& parsed) {
+    using enum column_kind;
+    const auto renamed = std::ranges::find(parsed.renamed_columns, name,
+                                           &std::pair<std::string, std::string>::first);
+    const auto& later = renamed == parsed.renamed_columns.end() ? name : renamed->second;
+    bool is_found = false;
+    for (const auto& column : now.definition.columns) {
+        if (!base::equals_ignoring_case(column.name, name) &&
+            !base::equals_ignoring_case(column.name, later))
+            continue;
+        is_found = true;
+        const bool is_unique = std::ranges::any_of(now.unique_indexes, [&](const auto& index) {
+            return std::ranges::count(index.second, column.name) > 0;
+        });
+        const auto kind = column.kind;
+        if (is_unique &&
+            (!column.charset.empty() || kind == binary || kind == float32 || kind == float64))
+            return true;
+    }
+    return !is_found && now.unique_indexes.size() != 1;
+}
+
 // Integers keep their values in a strict mode, and migrations often widen them in several steps.
 bool modifies_key(const table_state& table, std::span<const std::uint16_t> key,
                   const statement& parsed) {
@@ -145,15 +170,9 @@ result<bool> ddl_follower::narrows_unique_key(const statement& parsed) const {
     if (shadowed == nullptr) return false;
     const auto now = describe_table(*task_.server, shadowed->name);
     if (!now) return now.error().kind == error_kind::temporary ? pass(now) : result<bool>(true);
-    // MODIFY resets a collation that it does not name.
-    const auto may_merge_values = [&](const column_definition& column) {
-        const auto has_column = [&](const auto& index) {
-            return std::ranges::count(index.second, column.name) > 0;
-        };
-        return !column.charset.empty() && modifies(parsed, column) &&
-               std::ranges::any_of(now->unique_indexes, has_column);
-    };
-    if (std::ranges::any_of(now->definition.columns, may_merge_values)) return true;
+    for (const auto& each : parsed.modified_columns) {
+        if (may_merge_values(*now, each, parsed)) return true;
+    }
     return std::ranges::any_of(parsed.dropped_columns, [&](const std::string& dropped) {
         const auto is_dropped = [&](const std::string& name) {
             return base::equals_ignoring_case(name, dropped);
@@ -273,7 +292,8 @@ void ddl_follower::note_altered(table_state& table, row_effect effect, const std
 void ddl_follower::create(const table_name& name, const statement& parsed) {
     const auto* model = parsed.model ? task_.tables.find_known(*parsed.model) : nullptr;
     if (auto* shadowed = shadowed_table(task_.tables, name)) {
-        shadowed->swap_keeps_rows = !parsed.may_exist && (!parsed.model || model == shadowed);
+        const bool is_copy = !parsed.may_exist && (!parsed.model || model == shadowed);
+        shadowed->safe_shadow = is_copy ? name.table : "";
         task_.tables.note_change(*shadowed);
     }
     if (!task_.settings.captures(name)) {
@@ -322,7 +342,7 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
         lenient.is_strict = false;
         if (parsed.may_drop_rows || parsed.effect == row_effect::replaces_rows ||
             renews_keys(*shadowed, lenient))
-            shadowed->swap_keeps_rows = false;
+            shadowed->safe_shadow.clear();
         task_.tables.note_change(*shadowed);
     }
     if (table == nullptr) {
@@ -380,9 +400,10 @@ void ddl_follower::take_name(const table_name& name, const table_state& former) 
         }
         // The next definition does not show what an earlier swap has narrowed.
         const bool follows_swap = std::exchange(table.is_swapped, true);
-        const auto effect = std::exchange(table.swap_keeps_rows, false) && !follows_swap
-                                ? row_effect::changes_values
-                                : row_effect::replaces_rows;
+        const auto effect =
+            std::exchange(table.safe_shadow, {}) == former.name.table && !follows_swap
+                ? row_effect::changes_values
+                : row_effect::replaces_rows;
         return note_altered(table, effect, "was altered by an online schema change");
     }
     events_.renew(table, read_kind::definition);

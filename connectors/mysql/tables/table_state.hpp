@@ -45,7 +45,7 @@ struct table_state {
     std::vector<std::string> clear_columns = {};  // in lower case; empty if none is hidden
     std::vector<cascading_key> foreign_keys = {};
     std::vector<std::string> invalid_dates = {};  // NOT NULL columns that had one
-    bool swap_keeps_rows = false;  // the table that an online schema change is preparing
+    std::string safe_shadow = {};  // the table of an online schema change that keeps all rows
     bool is_swapped = false;       // such a table has replaced it since `definition`
     bool is_key_modified = false;  // by a statement since `definition`
     bool has_records = false;      // since its last truncate event
