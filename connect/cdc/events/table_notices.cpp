@@ -48,6 +48,9 @@ void table_notices::begins(const table_schema& table) {
     look_at_rules(table);
     if (const auto names = check_avro_names(table.of(), options_); !names.text.empty())
         count(names.text, names.text);
+    if (const auto name = find_flat_collision(table.of(), options_); !name.empty())
+        texts_.push_back(name_of(table.of()) + ", column " + name +
+                         ": format = \"flat\" adds a field of that name, so records have both");
 }
 
 name_notice check_avro_names(const relation& table, const event_options& options) {
@@ -70,6 +73,15 @@ name_notice check_avro_names(const relation& table, const event_options& options
     if (renamed.empty()) return {};
     return {name_of(table) + ": columns are renamed for Avro: " + renamed.substr(2) +
             ". Use the adjusted names in smt steps, sinks and SQL"};
+}
+
+std::string find_flat_collision(const relation& table, const event_options& options) {
+    if (options.format != event_format::flat) return {};
+    for (const auto* name : {"__deleted", "__op", "__table", "__lsn", "__source_ts_ms"}) {
+        const auto found = std::ranges::find(table.columns, name, &column::name);
+        if (found != table.columns.end() && options.columns.captures(table, *found)) return name;
+    }
+    return {};
 }
 
 void table_notices::look_at_rules(const table_schema& table) {

@@ -34,6 +34,9 @@ struct name_notice {
 };
 name_notice check_avro_names(const relation& table, const event_options& options);
 
+// A captured column that has the name of a field which format = "flat" adds; empty if none has.
+std::string find_flat_collision(const relation& table, const event_options& options);
+
 class table_notices {
   public:
     explicit table_notices(const event_options& options) : options_(options) {}

@@ -4,6 +4,7 @@
 
 #include "connect/cdc/events/record_key.hpp"
 #include "connect/cdc/events/record_names.hpp"
+#include "connect/cdc/events/table_notices.hpp"
 #include "connectors/mysql/tables/definition.hpp"
 #include "connectors/mysql/values/cell_text.hpp"
 #include "connectors/mysql/values/relation_of.hpp"
@@ -64,6 +65,10 @@ void table_events::adopt(table_state& table, const table_definition& definition,
     table.relation = std::make_shared<const cdc::relation>(describe(table));
     const auto& options = task_.settings.events;
     note_hidden_columns(table, options.columns);
+    if (auto name = find_flat_collision(*table.relation, options); name != table.flat_collision) {
+        table.flat_collision = std::move(name);
+        task_.tables.note_status(table);
+    }
     const auto& schema = task_.writer->schema_of(*table.relation);
     std::tie(table.row_digest, table.key_digest) =
         option_digests(*table.relation, schema, task_.settings);

@@ -68,6 +68,7 @@ struct table_state {
     std::uint64_t epoch = 0;  // grows when a running read must begin again
     std::string written_definition = {};
     std::vector<std::size_t> required_dates = {};  // columns whose NOT NULL the definition has
+    std::string flat_collision = {};               // see cdc::find_flat_collision()
     bool was_truncated = false;
     int unexplained_changes = 0;
     std::int64_t rows_estimate = 0;
