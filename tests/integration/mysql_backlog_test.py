@@ -3,6 +3,7 @@ catalog no longer shows them. Method: stop Weir, migrate, and compare the copy w
 import json
 
 from mysql_pipeline import FAMILY, main
+from mysql_server import PASSWORD
 from reading import read_to_end
 from sync_pair import scenario
 
@@ -12,7 +13,8 @@ SWAP = """insert ignore into _items_gho select * from items;
 
 def last_position(shop, table):
     records = read_to_end(shop.weir.address, "connect-offsets", 1, fetch_wait_max_ms=10)
-    return json.loads([each.value() for each in records if table.encode() in each.key()][-1])
+    values = [each.value() for each in records if table.encode() in each.key()]
+    return json.loads(values[-1]) if values else {}
 
 
 def after_backlog(shop, statements, *tables):
@@ -112,7 +114,7 @@ def a_key_that_the_server_lacks_is_forgotten(shop):
     shop.apply("children", """create table children(id int primary key,
             foreign key (id) references parents(id) on delete cascade) engine = myisam;
         insert into children values (1), (2)""")
-    shop.until(lambda: last_position(shop, "children")["foreign_keys"] == [], "the key is gone")
+    shop.until(lambda: last_position(shop, "children").get("foreign_keys") == [], "it is gone")
     shop.apply("parents", "delete from parents where id = 1")
     shop.settle()
     assert not shop.source_problems()
@@ -137,6 +139,47 @@ def a_dry_run_of_another_tool_does_not_hide_a_new_unique_key(shop):
         insert into items values (1, 7), (2, 7)""")
     after_backlog(shop, """create table _items_gho like items; alter table _items_gho add unique(n);
         create table _items_new like items; drop table _items_new;""" + SWAP, "items")
+
+
+@scenario
+def a_swap_that_renames_and_narrows_a_column_leaves_no_row(shop):
+    shop.source("""create table items(id int primary key, n decimal(5, 2) unique);
+        insert into items values (1, 1.21), (2, 1.22)""")
+    after_backlog(shop, """create table _items_gho like items;
+        alter table _items_gho change n m decimal(5, 1), add z int;"""
+                  + SWAP.replace("*", "*, 0"), "items")
+
+
+@scenario
+def a_cascade_follows_the_key_of_a_swapped_table(shop):
+    shop.source("""create table parents(id int primary key); insert into parents values (1), (2);
+        create table items(id int primary key); insert into items values (1), (2)""")
+    shop.capture = {"on_cascade": "reread"}
+    shop.start_copy("items")
+    shop.source("""create table _items_gho(id int primary key,
+        constraint belongs foreign key (id) references parents(id) on delete cascade)""")
+    shop.until(lambda: last_position(shop, "_items_gho").get("foreign_keys"), "its key is stored")
+    shop.weir.stop()
+    shop.source(SWAP + """; delete from parents where id = 1;
+        alter table items drop foreign key belongs""")
+    shop.run()
+    shop.equal("items")
+
+
+@scenario
+def a_table_whose_keys_the_user_may_not_read_is_a_problem(shop):
+    shop.cleanup.callback(shop.server.sql, "drop user narrow")
+    shop.source(FAMILY + f"""create user narrow identified by '{PASSWORD}';
+        grant replication slave, replication client on *.* to narrow;
+        grant select on shop.marks to narrow; grant select on shop.children to narrow""")
+    shop.capture = {"dsn": shop.server.dsn(user="narrow")}
+    shop.start_copy("children")
+    if shop.server.version != "9":  # which logs cascades
+        shop.reports("may not read the foreign keys of shop.parents")
+    shop.source("grant select on shop.parents to narrow")
+    shop.restart()
+    shop.settle()
+    assert not shop.source_problems()
 
 
 main()

@@ -380,11 +380,13 @@ def a_column_named_op_does_not_turn_a_view_into_a_log(shop):
     shop.source("""create table items(id int primary key, n int, _op varchar(9));
         insert into items values (1, 10, 'x'), (2, 20, 'y')""")
     shop.add("total", "_key", 'select count(*) c, sum(n) n from "shop.shop.items"')
+    whole = shop.add("whole", "id", 'select * from "shop.shop.items"', "select id, n from items")
     shop.more = shop.sink("copy", {**EVOLVING, "from": ["total"]})
     shop.run()
     shop.expect("select c, n::int from total", (2, 30))
     shop.source("update items set n = 11 where id = 1; delete from items where id = 2")
     shop.expect("select c, n::int from total", (1, 11))
+    shop.until(lambda: list(whole.rows.values()) == shop.answer(whole), "the projection is right")
 
 
 @scenario
@@ -394,6 +396,8 @@ def a_column_that_flat_also_writes_is_a_problem(shop):
     shop.capture = {"format": "flat"}
     shop.run()
     shop.await_events("items", 1)
+    shop.reports("shop.items has the column __op")
+    shop.restart()
     shop.reports("shop.items has the column __op")
     shop.capture["columns.exclude"] = ["shop.items.__op"]
     shop.restart()

@@ -130,6 +130,7 @@ void read_alter_clause(token_reader& tokens, statement& into) {
             raise_effect(into, row_effect::replaces_rows);
     }
     if (tokens.is("engine")) return;
+    into.may_drop_rows |= has_ahead(tokens, "enforced");
     const bool converts = tokens.accept("convert");
     into.converts_text |= converts && tokens.is("to");
     into.may_drop_rows |= converts || tokens.is("partition");

@@ -37,6 +37,11 @@ struct server_facts {
         if (variable("log_replica_updates") != "OFF") return std::nullopt;
         return replica.progress;
     }
+    // MySQL 9.6 logs cascades while this is off, but not those that it replicates from older
+    // servers.
+    bool logs_cascades() const {
+        return variable("innodb_native_foreign_keys") == "OFF" && !replica.is_replica;
+    }
     bool is_galera() const { return variable("wsrep_on") == "ON"; }
     bool has_transactions_of(const server_facts& other) const {
         return is_mariadb ? history.contains(other.history) : end.gtids.contains(other.end.gtids);

@@ -426,12 +426,11 @@ result<std::vector<finding>> table_findings(session& server, const server_facts&
         settings.snapshot.mode != snapshot_mode::never)
         done = check_lock(server, captured.front().name, out);
     if (!done) return pass(done);
-    // MySQL 9.6 logs cascades while this is off, but not those that it replicates from older
-    // servers.
-    if (facts.variable("innodb_native_foreign_keys") == "OFF" && !facts.replica.is_replica)
-        return out;
+    if (facts.logs_cascades()) return out;
     const auto cascades = read_cascade_graph(server, settings);
     if (!cascades) return pass(cascades);
+    if (auto text = unreadable_keys_problem(*cascades, settings); !text.empty())
+        out.push_back({severity::warning, std::move(text), "dsn"});
     for (const auto& [child, keys] : cascades->keys()) {
         for (const auto& each : keys) {
             if (settings.captures(child) && !settings.rereads_cascades)

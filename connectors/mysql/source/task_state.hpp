@@ -34,6 +34,7 @@ struct task_state {
     // Options that do not fit the tables.
     std::vector<std::string> rule_problems = {};
     std::map<table_name, std::string> key_problems = {};
+    std::string cascade_problem = {};
 
     event_origin origin = {};
     std::unique_ptr<cdc::event_writer> writer = {};

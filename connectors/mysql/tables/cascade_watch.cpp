@@ -17,8 +17,9 @@ result<std::set<table_name>> read_keys(session& server, std::vector<table_name> 
         const auto child = std::move(children.back());
         children.pop_back();
         auto keys = read_cascades(server, child);
-        // Only the stream shows the keys of a table that the user may not read.
-        if (!keys && keys.error().code == server_code::table_denied) continue;
+        const bool is_denied = !keys && keys.error().code == server_code::table_denied;
+        into.set_unreadable(child, is_denied);
+        if (is_denied) continue;
         if (!keys) return pass(keys);
         for (const auto& each : *keys) {
             if (seen.insert(each.parent).second) children.push_back(each.parent);
@@ -37,6 +38,21 @@ result<cascade_graph> read_cascade_graph(session& server, const source_settings&
     std::erase_if(*children, [&](const table_name& each) { return !settings.captures(each); });
     if (const auto read = read_keys(server, std::move(*children), out); !read) return pass(read);
     return out;
+}
+
+std::string unreadable_keys_problem(const cascade_graph& graph, const source_settings& settings) {
+    for (const auto& each : graph.unreadable()) {
+        if (!settings.captures(each) && !graph.is_parent(each)) continue;
+        return "the user may not read the foreign keys of " + each.text() +
+               ", so cascades through it go unnoticed; grant SELECT on that whole table, and "
+               "restart the source";
+    }
+    return {};
+}
+
+void cascade_watch::report_unreadable() {
+    task_.cascade_problem =
+        task_.facts.logs_cascades() ? "" : unreadable_keys_problem(graph_, task_.settings);
 }
 
 std::vector<cascading_key> cascade_watch::keys_of(const table_name& child) const {
@@ -59,7 +75,7 @@ void cascade_watch::keep_earlier_keys(const table_name& child) {
     if (const auto* table = task_.tables.find_known(child)) {
         for (const auto& each : table->foreign_keys) {
             if (std::ranges::count(keys, each) > 0) continue;
-            unsettled_.try_emplace(child, catalog_keys{keys, std::nullopt});
+            if (!graph_.unreadable().contains(child)) unsettled_.try_emplace(child, catalog_keys{keys, std::nullopt});
             keys.push_back(each);
         }
     }
@@ -133,6 +149,7 @@ void cascade_watch::join_stored_keys() {
     }
     for (const auto& each : children)
         keep_earlier_keys(each);
+    report_unreadable();
 }
 
 result<bool> cascade_watch::follow(const statement& parsed) {
@@ -155,7 +172,8 @@ result<bool> cascade_watch::follow(const statement& parsed) {
     for (const auto& [former, name] : parsed.renames)
         rename_table(former, name);
     std::erase_if(names, [&](const table_name& each) {
-        return !task_.settings.captures(each) && !graph_.is_parent(each) &&
+        return !task_.settings.captures(each) && task_.tables.find_shadowed(each) == nullptr &&
+ !graph_.is_parent(each) &&
                !graph_.keys().contains(each);
     });
     for (const auto& each : names)
@@ -164,6 +182,7 @@ result<bool> cascade_watch::follow(const statement& parsed) {
     if (!read) return pass(read);
     for (const auto& each : *read)
         keep_earlier_keys(each);
+    report_unreadable();
     return graph_.version() != version;
 }
 
@@ -195,7 +214,7 @@ void cascade_watch::act(std::span<const cascade_graph::effect> effects, const ta
         } else {
             events_.note_difference(*table,
                                     "may have changed without events: its foreign key " +
-                                        each.constraint + " cascades a change of " + parent.text() +
+                                        (each.constraint.empty() ? "" : each.constraint + " ") + "cascades a change of " + parent.text() +
                                         ", which the binlog omits. Set on_cascade = \"reread\"",
                                     true);
         }

@@ -9,6 +9,8 @@ namespace weir::connectors::mysql {
 
 // The keys that can change captured tables.
 result<cascade_graph> read_cascade_graph(session& server, const source_settings& settings);
+// Empty if the user may read all of them.
+std::string unreadable_keys_problem(const cascade_graph& graph, const source_settings& settings);
 
 class cascade_watch {
   public:
@@ -32,6 +34,7 @@ class cascade_watch {
     };
 
     std::vector<cascading_key> keys_of(const table_name& child) const;
+    void report_unreadable();
     void store_keys(const table_name& child, std::vector<cascading_key> keys);
     void keep_earlier_keys(const table_name& child);
     void rename_table(const table_name& former, const table_name& name);

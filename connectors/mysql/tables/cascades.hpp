@@ -19,6 +19,14 @@ class cascade_graph {
     void set_keys(const table_name& child, std::vector<cascading_key> keys);
     // Grows when any keys change.
     std::uint64_t version() const { return version_; }
+    // The user may not read the table's keys, so only the stream shows them.
+    void set_unreadable(const table_name& child, bool is_unreadable) {
+        if (is_unreadable)
+            unreadable_.insert(child);
+        else
+            unreadable_.erase(child);
+    }
+    const std::set<table_name>& unreadable() const { return unreadable_; }
     bool is_parent(const table_name& table) const { return children_.contains(table); }
     const std::set<table_name>& children_of(const table_name& parent) const;
     const std::map<table_name, std::vector<cascading_key>>& keys() const { return keys_; }
@@ -38,6 +46,7 @@ class cascade_graph {
 
     std::map<table_name, std::vector<cascading_key>> keys_;  // by child
     std::map<table_name, std::set<table_name>> children_;
+    std::set<table_name> unreadable_;
     std::uint64_t version_ = 0;
 };
 

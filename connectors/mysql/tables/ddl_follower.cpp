@@ -11,19 +11,6 @@
 namespace weir::connectors::mysql {
 namespace {
 
-// The table that gh-ost or pt-online-schema-change will replace by this one; null if there is none.
-// The latter adds underscores until the name is free. LHM has a prefix instead.
-table_state* shadowed_table(table_book& tables, const table_name& name) {
-    std::string_view rest = name.table;
-    if (rest.starts_with("lhmn_")) return tables.find({name.database, name.table.substr(5)});
-    if (!rest.ends_with("_gho") && !rest.ends_with("_new")) return nullptr;
-    for (rest.remove_suffix(4); rest.starts_with('_');) {
-        rest.remove_prefix(1);
-        if (auto* found = tables.find({name.database, std::string(rest)})) return found;
-    }
-    return nullptr;
-}
-
 // The statement explains where these columns have gone.
 void follow_hidden_columns(table_state& table, const statement& parsed) {
     note_renamed_columns(table, parsed.renamed_columns);
@@ -72,10 +59,9 @@ bool may_merge_values(const described_table& now, const std::string& name,
         const bool is_unique = std::ranges::any_of(now.unique_indexes, [&](const auto& index) {
             return std::ranges::count(index.second, column.name) > 0;
         });
-        const auto kind = column.kind;
-        if (is_unique &&
-            (!column.charset.empty() || kind == binary || kind == float32 || kind == float64))
-            return true;
+        const bool hides_type = !column.charset.empty() || column.kind == binary ||
+                                column.kind == float32 || column.kind == float64;
+        if (is_unique && (hides_type || later != name)) return true;
     }
     return !is_found && now.unique_indexes.size() != 1;
 }
@@ -134,7 +120,7 @@ result<> ddl_follower::resolve_column(const table_name& table, std::string& name
     const auto wanted = lower_case(name);
     if (!wanted) return pass(wanted);
     std::vector<std::string> known;
-    for (const auto* each : {task_.tables.find_known(table), shadowed_table(task_.tables, table)}) {
+    for (const auto* each : {task_.tables.find_known(table), task_.tables.find_shadowed(table)}) {
         if (each == nullptr) continue;
         std::ranges::copy(each->hidden_columns, std::back_inserter(known));
         std::ranges::copy(std::views::keys(each->numbers), std::back_inserter(known));
@@ -166,7 +152,7 @@ result<> ddl_follower::resolve_columns(statement& parsed) const {
 // For the table of an online schema change, which then drops the rows that have become duplicates.
 result<bool> ddl_follower::narrows_unique_key(const statement& parsed) const {
     if (parsed.dropped_columns.empty() && parsed.modified_columns.empty()) return false;
-    const auto* shadowed = shadowed_table(task_.tables, parsed.tables.front());
+    const auto* shadowed = task_.tables.find_shadowed(parsed.tables.front());
     if (shadowed == nullptr) return false;
     const auto now = describe_table(*task_.server, shadowed->name);
     if (!now) return now.error().kind == error_kind::temporary ? pass(now) : result<bool>(true);
@@ -189,7 +175,7 @@ result<bool> ddl_follower::narrows_unique_key(const statement& parsed) const {
 // A generated key changes with the columns that it is computed from.
 result<bool> ddl_follower::may_change_generated_key(const statement& parsed) const {
     if (parsed.modified_columns.empty() && !parsed.converts_text) return false;
-    const auto* table = shadowed_table(task_.tables, parsed.tables.front());
+    const auto* table = task_.tables.find_shadowed(parsed.tables.front());
     if (table == nullptr) table = task_.tables.find(parsed.tables.front());
     if (table == nullptr || !table->definition) return false;
     const auto generated = list_generated_columns(*task_.server, table->name);
@@ -291,7 +277,7 @@ void ddl_follower::note_altered(table_state& table, row_effect effect, const std
 
 void ddl_follower::create(const table_name& name, const statement& parsed) {
     const auto* model = parsed.model ? task_.tables.find_known(*parsed.model) : nullptr;
-    if (auto* shadowed = shadowed_table(task_.tables, name)) {
+    if (auto* shadowed = task_.tables.find_shadowed(name)) {
         const bool is_copy = !parsed.may_exist && (!parsed.model || model == shadowed);
         shadowed->safe_shadow = is_copy ? name.table : "";
         task_.tables.note_change(*shadowed);
@@ -321,7 +307,7 @@ bool ddl_follower::renews_keys(const table_state& table, const statement& parsed
 
 void ddl_follower::alter(const table_name& name, const statement& parsed) {
     auto* table = task_.tables.find(name);
-    auto* shadowed = shadowed_table(task_.tables, name);
+    auto* shadowed = task_.tables.find_shadowed(name);
     if (const auto* captured = shadowed != nullptr ? shadowed : table) {
         const auto& next = parsed.renames.empty() ? captured->name : parsed.renames.front().second;
         for (const auto& [former, now] : parsed.renamed_columns)
@@ -393,7 +379,7 @@ void ddl_follower::take_name(const table_name& name, const table_state& former) 
         note_clear_values(former, each.name, {name.database, name.table, each.name});
     auto& table = task_.tables.entry(name);
     if (table.is_present && former.name == name) return note_altered(table, row_effect::none, "");
-    if (shadowed_table(task_.tables, former.name) == &table) {
+    if (task_.tables.find_shadowed(former.name) == &table) {
         if (!former.table_aliases.empty()) {
             table.hidden_columns = former.hidden_columns;
             inherit_names(former, table);

@@ -22,6 +22,18 @@ table_state* table_book::find_known(const table_name& name) {
     return found == tables_.end() ? nullptr : &found->second;
 }
 
+// pt-online-schema-change adds underscores until the name is free.
+table_state* table_book::find_shadowed(const table_name& name) {
+    std::string_view rest = name.table;
+    if (rest.starts_with("lhmn_")) return find({name.database, name.table.substr(5)});
+    if (!rest.ends_with("_gho") && !rest.ends_with("_new")) return nullptr;
+    for (rest.remove_suffix(4); rest.starts_with('_');) {
+        rest.remove_prefix(1);
+        if (auto* found = find({name.database, std::string(rest)})) return found;
+    }
+    return nullptr;
+}
+
 table_state& table_book::entry(const table_name& name) {
     return tables_.try_emplace(name, name, false).first->second;
 }

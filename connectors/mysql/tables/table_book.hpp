@@ -16,6 +16,8 @@ class table_book {
     table_state* find(const table_name& name);
     // Also returns an absent table.
     table_state* find_known(const table_name& name);
+    // The table that gh-ost, pt-online-schema-change or LHM will replace by this one, or null.
+    table_state* find_shadowed(const table_name& name);
     // Adds an absent table if there is none.
     table_state& entry(const table_name& name);
     std::map<table_name, table_state>& all() { return tables_; }

@@ -354,6 +354,7 @@ void table_events::follow_options(table_state& table) {
                "has had changes that skipped.operations left out");
     if (table.row_digest.empty()) return;
     const auto relation = describe(table);
+    table.flat_collision = find_flat_collision(relation, settings.events);
     const auto [row, key] = option_digests(relation, task_.writer->schema_of(relation), settings);
     if (row == table.row_digest && key == table.key_digest) return;
     const bool lacks_deletes = note_route(table, relation);

@@ -184,8 +184,12 @@ table_column from_scope::computed_column(const expression& value) {
 result<std::vector<table_column>> from_scope::record_columns(int at, bool needs_all) {
     std::vector<table_column> out;
     if (const auto& schema = state.row.schema()) {
-        for (const auto& each : schema->columns)
-            out.push_back({.name = each.name, .is_from_star = true});
+        for (const auto& each : schema->columns) {
+            if (is_in_star(*schema, each.name))
+                out.push_back({.name = each.name, .is_from_star = true});
+            else
+                state.row.warn(at, "* omits the column _op; read it as _value::jsonb->'_op'");
+        }
         for (std::size_t index = 0; needs_all && index < schema->omitted.size(); ++index)
             out.push_back({.name = schema->omitted[index]});
     } else {

@@ -146,4 +146,9 @@ class record_row final : public scope {
     int rows_seen_ = 0;
 };
 
+// Reading _op turns a table into a log, so * omits a captured table's own column of that name.
+inline bool is_in_star(const connect::converters::row_schema& schema, std::string_view column) {
+    return column != "_op" || schema.is_of_transform();
+}
+
 }  // namespace weir::transforms::sql

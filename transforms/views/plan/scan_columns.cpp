@@ -80,8 +80,7 @@ result<sql::from_table> bind_scan(plan& into, plan_node& scan, const std::string
         return out;
     }
     for (const auto& each : schema->columns) {
-        // Reading it would turn the table into a log, which only a query that names it wants.
-        if (each.name == "_op" && !schema->is_of_transform()) continue;
+        if (!sql::is_in_star(*schema, each.name)) continue;
         auto found = source->find({&each.name, 1}, scan.at);
         if (!found) return std::unexpected(found.error());
         out.columns.push_back(

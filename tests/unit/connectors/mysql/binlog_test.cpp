@@ -114,6 +114,7 @@ TEST(mysql_statement, names_its_tables_in_any_spelling) {
               verb::truncate);
     EXPECT_EQ(read_statement(token_reader("truncate\u00a0t", 0, "db", {.is_converted = true})).is,
               verb::truncate);
+    EXPECT_TRUE(parsed("alter table t alter check c enforced").may_drop_rows);
     EXPECT_EQ(parsed("alter ignore online table t force").effect, row_effect::replaces_rows);
     EXPECT_EQ(parsed("alter table t wait +0.5e-1 rename to z").renames.size(), 1U);
     EXPECT_TRUE(parsed("alter table t engine = innodb partition by hash (a)").may_drop_rows);
