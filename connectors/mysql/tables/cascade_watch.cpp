@@ -75,7 +75,8 @@ void cascade_watch::keep_earlier_keys(const table_name& child) {
     if (const auto* table = task_.tables.find_known(child)) {
         for (const auto& each : table->foreign_keys) {
             if (std::ranges::count(keys, each) > 0) continue;
-            if (!graph_.unreadable().contains(child)) unsettled_.try_emplace(child, catalog_keys{keys, std::nullopt});
+            if (!graph_.unreadable().contains(child))
+                unsettled_.try_emplace(child, catalog_keys{keys, std::nullopt});
             keys.push_back(each);
         }
     }
@@ -173,8 +174,7 @@ result<bool> cascade_watch::follow(const statement& parsed) {
         rename_table(former, name);
     std::erase_if(names, [&](const table_name& each) {
         return !task_.settings.captures(each) && task_.tables.find_shadowed(each) == nullptr &&
- !graph_.is_parent(each) &&
-               !graph_.keys().contains(each);
+               !graph_.is_parent(each) && !graph_.keys().contains(each);
     });
     for (const auto& each : names)
         follow_constraints(each, parsed);
@@ -214,7 +214,8 @@ void cascade_watch::act(std::span<const cascade_graph::effect> effects, const ta
         } else {
             events_.note_difference(*table,
                                     "may have changed without events: its foreign key " +
-                                        (each.constraint.empty() ? "" : each.constraint + " ") + "cascades a change of " + parent.text() +
+                                        (each.constraint.empty() ? "" : each.constraint + " ") +
+                                        "cascades a change of " + parent.text() +
                                         ", which the binlog omits. Set on_cascade = \"reread\"",
                                     true);
         }
