@@ -604,4 +604,14 @@ def a_generated_key_that_the_catalog_hides_is_the_tables_key(shop):
     assert not shop.events("log", "t")
 
 
+@scenario
+def a_type_that_an_exact_copy_does_not_follow_is_a_problem(shop):
+    shop.source("""create table a(id int primary key, x varchar(20));
+        insert into a values (1, 'abc');
+        create table b(id int primary key, x int); insert into b values (1, 10)""")
+    shop.start_copy("a", "b", **{"schema.evolution": "basic"})
+    shop.source("alter table a modify x varbinary(20); alter table b modify x bit(8)")
+    problem(shop, "copy", "column x of table shop.a .* alters its new values.*and 1 more tables")
+
+
 main()

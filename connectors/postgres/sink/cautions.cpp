@@ -98,10 +98,11 @@ bool alters_text(const target_column& column, const outline_column& earlier,
     return earlier.enum_name.empty() && !is_text(element_of(earlier.base_type()));
 }
 
-// Without `exact`, a time arrives as a count, which a column of numbers accepts.
-bool stores_count(const target_column& column, std::string_view type) {
-    return (column.family == type_family::number || column.family == type_family::decimal) &&
-           (type == "date" || type.starts_with("time") || type.starts_with("interval"));
+// A column of numbers accepts the digits of a bit string, and without `exact` the count of a time.
+bool takes_for_number(const target_column& column, std::string_view type, bool is_exact) {
+    if (column.family != type_family::number && column.family != type_family::decimal) return false;
+    const bool is_time = type == "date" || type.starts_with("time") || type.starts_with("interval");
+    return type.starts_with("bit") || (is_time && !is_exact);
 }
 
 bool is_hashed_by_parent(const table_outline& outline, const std::string& column) {
@@ -306,15 +307,15 @@ std::vector<std::string> roundings_of(const outline_change& change, const target
         // A string that has become a union or a record.
         const bool is_nested = !is_captured && !change.now.is_view && earlier->type == "text" &&
                                each.type == "jsonb" && column.cast_type == "text";
-        const bool is_hexadecimal = type == "bytea" && stored == "text" && !change.now.is_exact;
-        const bool is_counted = !change.now.is_exact && stores_count(column, type);
+        const bool is_hexadecimal = type == "bytea" && is_text(stored);
+        const bool is_misread = takes_for_number(column, type, change.now.is_exact);
         // The reset that follows writes the values again.
         const bool lacks_cast =
-            is_nested || is_hexadecimal || is_counted || (is_encoded && each.type != "text") ||
+            is_nested || is_hexadecimal || is_misread || (is_encoded && each.type != "text") ||
             (column.family == type_family::time && type.starts_with("timestamp"));
         const auto* cast = lacks_cast ? " USING NULL" : "";
         const bool is_altered =
-            parses_text || is_encoded || is_nested || is_hexadecimal || is_counted;
+            parses_text || is_encoded || is_nested || is_hexadecimal || is_misread;
         if (!is_altered && !rounds(column, each.base_type())) continue;
         out.push_back("column " + each.name + " of table " + table.name.text() + " has the type " +
                       column.declared_type +
