@@ -31,6 +31,7 @@ result<std::string> rival_watch::check(const connection_settings& login, session
     const auto address = current.address().text();
     // The rivals were read an interval ago, so a server that replicates them has had time.
     for (const auto& each : rivals_) {
+        if (each.address == address) continue;  // the source has failed over to it
         const auto known = read_server_facts(current);
         if (!known) return pass(known);
         if (known->has_gtids() && known->has_transactions_of(each.facts)) continue;

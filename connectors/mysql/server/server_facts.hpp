@@ -37,8 +37,7 @@ struct server_facts {
         if (variable("log_replica_updates") != "OFF") return std::nullopt;
         return replica.progress;
     }
-    // MySQL 9.6 logs cascades while this is off, but not those that it replicates from older
-    // servers.
+    // MySQL 9.6 logs cascades, except those that it replicates from older servers.
     bool logs_cascades() const {
         return variable("innodb_native_foreign_keys") == "OFF" && !replica.is_replica;
     }

@@ -185,10 +185,11 @@ result<std::unique_ptr<session>> session::open(const connection_settings& login,
                      (out->is_mariadb() ? "max_statement_time = 0" : "max_execution_time = 0"));
     if (done)
         done = out->execute("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ONLY");
-    // The binlog has a generated primary key even if the catalog hides it.
-    if (done && !out->is_mariadb() && out->version() >= 80030)
-        done = out->execute("SET SESSION show_gipk_in_create_table_and_information_schema = ON");
     if (!done) return pass(done);
+    // The binlog has a generated primary key even if the catalog hides it. Some forks of MySQL lack
+    // this variable.
+    if (!out->is_mariadb() && out->version() >= 80030)
+        (void)out->execute("SET SESSION show_gipk_in_create_table_and_information_schema = ON");
     return out;
 }
 

@@ -35,7 +35,7 @@ class task_report {
     const read_history& history_;
     std::uint64_t status_version_ = 0;
     std::tuple<std::uint64_t, std::uint64_t, std::string, std::string> problem_version_;
-    std::int32_t server_ = 0;    // as the host knows it
+    std::int32_t server_ = 0;    // the fingerprint that the host has
     std::string topic_problem_;  // two names give one topic
     std::string problem_;
     std::map<table_name, std::string> topics_;

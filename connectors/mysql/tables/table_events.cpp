@@ -171,7 +171,7 @@ void table_events::write_definition(table_state& table, const std::string& json,
     task_.tables.note_change(table);
 }
 
-// In other formats, a header on the next row stands in for an unwrapped truncate event.
+// Unwrapping drops the event too, but without `exact` the next row has a header in its place.
 bool table_events::check_truncate(table_state& table) {
     const auto& options = task_.settings.events;
     const auto steps = steps_.of_topic(topic_of(describe(table), options));

@@ -73,8 +73,7 @@ struct table_state {
     int unexplained_changes = 0;
     std::int64_t rows_estimate = 0;
 
-    // An absent table is stored while its topic has records, or it has rules or cascades to pass
-    // on.
+    // An absent table is stored while it has records, column rules or cascading keys.
     bool is_needed() const {
         return is_present || has_records || definition_count > 0 || !hidden_columns.empty() ||
                !table_aliases.empty() || !foreign_keys.empty();
