@@ -48,7 +48,7 @@ weir_integration_tests(mysql mysql_golden mysql_types mysql_copy mysql_faults my
 weir_integration_tests("mysql;herder;full_only" mysql_import mysql_readers)
 weir_integration_tests("mysql;full_only" mysql_edits mysql_masks mysql_repairs mysql_backlog)
 set_tests_properties(mysql_repairs_test mysql_copy_test mysql_faults_test mysql_verify_test
-  mysql_edits_test mysql_masks_test mysql_import_test mysql_types_test
+  mysql_edits_test mysql_masks_test mysql_import_test mysql_types_test mysql_backlog_test
   PROPERTIES TIMEOUT 1800)  # four servers
 weir_integration_tests(sync sync_history sync_schema sync_changes sync_rows sync_recovery
   sync_ownership_source sync_ownership_sink sync_verbs sync_source sync_dump sync_structure
