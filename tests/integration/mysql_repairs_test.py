@@ -554,7 +554,7 @@ def a_key_with_another_schema_in_its_bytes_is_a_problem(shop):
 @only_on("8.0", "8.4", "9")
 def a_generated_key_follows_the_column_that_it_is_made_of(shop):
     shop.source("""create table pages(url varchar(50) charset latin1,
-            hash char(32) charset ascii as (md5(url)) stored, primary key(hash));
+            hash char(32) charset ascii as (hex(url)) stored, primary key(hash));
         insert into pages(url) values ('café')""")
     shop.start_copy("pages")
     shop.apply("pages", "alter table pages modify url varchar(50) charset utf8mb4")

@@ -156,6 +156,10 @@ result<bool> ddl_follower::narrows_unique_key(const statement& parsed) const {
     if (shadowed == nullptr) return false;
     const auto now = describe_table(*task_.server, shadowed->name);
     if (!now) return now.error().kind == error_kind::temporary ? pass(now) : result<bool>(true);
+    // The swap may have come between the queries for the columns and for the indexes.
+    const auto again = describe_table(*task_.server, shadowed->name);
+    if (!again && again.error().kind == error_kind::temporary) return pass(again);
+    if (!again || again->definition != now->definition) return true;
     for (const auto& each : parsed.modified_columns) {
         if (may_merge_values(*now, each, parsed)) return true;
     }
