@@ -47,6 +47,20 @@ def an_online_schema_change_may_shorten_a_unique_key(shop):
 
 
 @scenario
+def an_online_schema_change_may_merge_computed_values(shop):
+    """MODIFY resets the collation, by which `s` and so the generated column is compared."""
+    shop.source("""create table items(id int primary key, s varchar(9) collate utf8mb4_bin,
+            place int as (if(s = 'a', 0, id)) stored unique);
+        insert into items(id, s) values (1, 'a'), (2, 'A')""")
+    shop.start_copy("items")
+    shop.apply("items", """create table _items_gho like items;
+        alter table _items_gho modify s varchar(20);
+        insert ignore into _items_gho(id, s) select id, s from items;
+        rename table items to _items_del, _items_gho to items; drop table _items_del""")
+    assert len(shop.source("select * from items")) == 1
+
+
+@scenario
 def keys_that_are_equal_in_unicode_are_a_problem(shop):
     """In cp932, 81E6 and 879A are one character, and the server writes it as the first."""
     shop.source("""create table known(id varchar(9) charset cp932 collate cp932_bin primary key);

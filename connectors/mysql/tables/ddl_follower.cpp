@@ -5,8 +5,8 @@
 
 #include "base/text/ascii.hpp"
 #include "base/text/utf8.hpp"
-#include "connectors/mysql/server/catalog.hpp"
 #include "connectors/mysql/tables/definition.hpp"
+#include "connectors/mysql/tables/key_effects.hpp"
 
 namespace weir::connectors::mysql {
 namespace {
@@ -33,60 +33,6 @@ bool hides(const cdc::column_rules& rules, const table_state& table, const std::
     add_aliases(table, only);
     return rules.excludes(only, only.columns.front()) ||
            rules.change_of(only, only.columns.front()) != nullptr;
-}
-
-bool modifies(const statement& parsed, const column_definition& column) {
-    return (parsed.converts_text && !column.charset.empty()) ||
-           std::ranges::any_of(parsed.modified_columns, [&](const std::string& each) {
-               return base::equals_ignoring_case(each, column.name);
-           });
-}
-
-// Whether modifying the column may make unique values equal in a way that definitions do not show,
-// as by resetting a collation. `now` may be from before or after the statement.
-bool may_merge_values(const described_table& now, const std::string& name,
-                      const statement& parsed) {
-    using enum column_kind;
-    const auto renamed = std::ranges::find(parsed.renamed_columns, name,
-                                           &std::pair<std::string, std::string>::first);
-    const auto& later = renamed == parsed.renamed_columns.end() ? name : renamed->second;
-    bool is_found = false;
-    for (const auto& column : now.definition.columns) {
-        if (!base::equals_ignoring_case(column.name, name) &&
-            !base::equals_ignoring_case(column.name, later))
-            continue;
-        is_found = true;
-        const bool is_unique = std::ranges::any_of(now.unique_indexes, [&](const auto& index) {
-            return std::ranges::count(index.second, column.name) > 0;
-        });
-        const bool hides_type = !column.charset.empty() || column.kind == binary ||
-                                column.kind == float32 || column.kind == float64;
-        if (is_unique && (hides_type || later != name)) return true;
-    }
-    return !is_found && now.unique_indexes.size() != 1;
-}
-
-// Integers keep their values in a strict mode, and migrations often widen them in several steps.
-bool modifies_key(const table_state& table, std::span<const std::uint16_t> key,
-                  const statement& parsed) {
-    return std::ranges::any_of(key, [&](std::size_t index) {
-        const auto& column = table.definition->columns[index];
-        const bool stays_integer = column.kind == column_kind::integer && parsed.sets_only_integers;
-        if (stays_integer && parsed.is_strict && !table.is_key_modified) return false;
-        return modifies(parsed, column);
-    });
-}
-
-// Definitions do not show a rounding, the order of a SET's labels, or bytes that were cut off.
-bool changes_key_unseen(const table_state& table, std::span<const std::uint16_t> key,
-                        const statement& parsed) {
-    using enum column_kind;
-    return std::ranges::any_of(key, [&](std::size_t index) {
-        const auto& column = table.definition->columns[index];
-        const bool may_change = column.kind == float32 || column.kind == float64 ||
-                                column.kind == set || (column.kind == binary && !parsed.is_strict);
-        return may_change && modifies(parsed, column);
-    });
 }
 
 }  // namespace
@@ -149,44 +95,25 @@ result<> ddl_follower::resolve_columns(statement& parsed) const {
     return {};
 }
 
-// For the table of an online schema change, which then drops the rows that have become duplicates.
-result<bool> ddl_follower::narrows_unique_key(const statement& parsed) const {
-    if (parsed.dropped_columns.empty() && parsed.modified_columns.empty()) return false;
+result<> ddl_follower::complete_effects(statement& parsed) const {
+    if (parsed.is != verb::alter) return {};
     const auto* shadowed = task_.tables.find_shadowed(parsed.tables.front());
-    if (shadowed == nullptr) return false;
-    const auto now = describe_table(*task_.server, shadowed->name);
-    if (!now) return now.error().kind == error_kind::temporary ? pass(now) : result<bool>(true);
-    // The swap may have come between the queries for the columns and for the indexes.
-    const auto again = describe_table(*task_.server, shadowed->name);
-    if (!again && again.error().kind == error_kind::temporary) return pass(again);
-    if (!again || again->definition != now->definition) return true;
-    for (const auto& each : parsed.modified_columns) {
-        if (may_merge_values(*now, each, parsed)) return true;
+    const auto* table = shadowed != nullptr ? shadowed : task_.tables.find(parsed.tables.front());
+    if (table == nullptr) return {};
+    if (shadowed != nullptr) {
+        const auto is_narrowed = may_narrow_unique_key(*task_.server, table->name, parsed);
+        if (!is_narrowed) return pass(is_narrowed);
+        parsed.may_drop_rows |= *is_narrowed;
     }
-    return std::ranges::any_of(parsed.dropped_columns, [&](const std::string& dropped) {
-        const auto is_dropped = [&](const std::string& name) {
-            return base::equals_ignoring_case(name, dropped);
-        };
-        // After the swap, the catalog no longer shows which keys had the column.
-        if (std::ranges::none_of(now->definition.columns, is_dropped, &column_definition::name))
-            return now->unique_indexes.size() != 1;
-        return std::ranges::any_of(now->unique_indexes, [&](const auto& index) {
-            return index.second.size() > 1 && std::ranges::any_of(index.second, is_dropped);
-        });
-    });
+    const auto changes_key =
+        may_change_generated_key(*task_.server, *table, key_of(*table), parsed);
+    if (!changes_key) return pass(changes_key);
+    if (*changes_key) parsed.effect = row_effect::replaces_rows;
+    return {};
 }
 
-// A generated key changes with the columns that it is computed from.
-result<bool> ddl_follower::may_change_generated_key(const statement& parsed) const {
-    if (parsed.modified_columns.empty() && !parsed.converts_text) return false;
-    const auto* table = task_.tables.find_shadowed(parsed.tables.front());
-    if (table == nullptr) table = task_.tables.find(parsed.tables.front());
-    if (table == nullptr || !table->definition) return false;
-    const auto generated = list_generated_columns(*task_.server, table->name);
-    if (!generated) return pass(generated);
-    return std::ranges::any_of(events_.key_of(*table), [&](std::size_t index) {
-        return std::ranges::count(*generated, table->definition->columns[index].name) > 0;
-    });
+std::vector<std::uint16_t> ddl_follower::key_of(const table_state& table) const {
+    return table.definition ? events_.key_of(table) : std::vector<std::uint16_t>();
 }
 
 result<> ddl_follower::resolve(statement& parsed) const {
@@ -203,12 +130,7 @@ result<> ddl_follower::resolve(statement& parsed) const {
         if (auto done = resolve(*each); !done) return done;
     }
     if (auto done = resolve_columns(parsed); !done) return done;
-    const auto is_narrowed = narrows_unique_key(parsed);
-    if (!is_narrowed) return pass(is_narrowed);
-    parsed.may_drop_rows |= *is_narrowed;
-    const auto changes_key = may_change_generated_key(parsed);
-    if (!changes_key) return pass(changes_key);
-    if (*changes_key) parsed.effect = row_effect::replaces_rows;
+    if (auto done = complete_effects(parsed); !done) return done;
     if (parsed.is != verb::drop_database) return {};
     const bool ignores_case = task_.facts.variable("lower_case_table_names") != "0";
     const auto database = ignores_case ? lower_case(parsed.name) : parsed.name;
@@ -304,11 +226,6 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
     note_altered(table, parsed.effect, "was filled by a statement");
 }
 
-bool ddl_follower::renews_keys(const table_state& table, const statement& parsed) const {
-    return (parsed.renumbers && table.has_zero_key) ||
-           (table.definition && changes_key_unseen(table, events_.key_of(table), parsed));
-}
-
 void ddl_follower::alter(const table_name& name, const statement& parsed) {
     auto* table = task_.tables.find(name);
     auto* shadowed = task_.tables.find_shadowed(name);
@@ -331,7 +248,7 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
         auto lenient = parsed;
         lenient.is_strict = false;
         if (parsed.may_drop_rows || parsed.effect == row_effect::replaces_rows ||
-            renews_keys(*shadowed, lenient))
+            renews_keys(*shadowed, key_of(*shadowed), lenient))
             shadowed->safe_shadow.clear();
         task_.tables.note_change(*shadowed);
     }
@@ -346,10 +263,10 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
         if (former != now) forget_column(*table, former);
     }
     // The next definition does not show a type that the key had in between.
-    const bool hides_key_type = table->definition &&
-                                modifies_key(*table, events_.key_of(*table), parsed) &&
-                                std::exchange(table->is_key_modified, true);
-    const bool has_other_keys = hides_key_type || renews_keys(*table, parsed);
+    const auto key = key_of(*table);
+    const bool hides_key_type =
+        modifies_key(*table, key, parsed) && std::exchange(table->is_key_modified, true);
+    const bool has_other_keys = hides_key_type || renews_keys(*table, key, parsed);
     note_altered(*table, has_other_keys ? row_effect::replaces_rows : parsed.effect, "was altered");
 }
 

@@ -20,9 +20,9 @@ class ddl_follower {
     result<std::string> lower_case(const std::string& name) const;
     result<> resolve_column(const table_name& table, std::string& name) const;
     result<> resolve_columns(statement& parsed) const;
-    result<bool> narrows_unique_key(const statement& parsed) const;
-    result<bool> may_change_generated_key(const statement& parsed) const;
-    bool renews_keys(const table_state& table, const statement& parsed) const;
+    result<> complete_effects(statement& parsed) const;
+    // The columns of its record key; none without a definition.
+    std::vector<std::uint16_t> key_of(const table_state& table) const;
     void create(const table_name& name, const statement& parsed);
     void alter(const table_name& name, const statement& parsed);
     void rename(std::span<const std::pair<table_name, table_name>> renames);

@@ -1,0 +1,116 @@
+#include "connectors/mysql/tables/key_effects.hpp"
+
+#include <algorithm>
+
+#include "base/text/ascii.hpp"
+#include "connectors/mysql/server/catalog.hpp"
+
+namespace weir::connectors::mysql {
+namespace {
+
+bool modifies(const statement& parsed, const column_definition& column) {
+    return (parsed.converts_text && !column.charset.empty()) ||
+           std::ranges::any_of(parsed.modified_columns, [&](const std::string& each) {
+               return base::equals_ignoring_case(each, column.name);
+           });
+}
+
+// Whether modifying the column may make unique values equal in a way that definitions do not show,
+// as by resetting a collation. `now` may be from before or after the statement.
+bool may_merge_values(const described_table& now, const std::string& name,
+                      const statement& parsed) {
+    using enum column_kind;
+    const auto renamed = std::ranges::find(parsed.renamed_columns, name,
+                                           &std::pair<std::string, std::string>::first);
+    const auto& later = renamed == parsed.renamed_columns.end() ? name : renamed->second;
+    bool is_found = false;
+    for (const auto& column : now.definition.columns) {
+        if (!base::equals_ignoring_case(column.name, name) &&
+            !base::equals_ignoring_case(column.name, later))
+            continue;
+        is_found = true;
+        const bool is_unique = std::ranges::any_of(now.unique_indexes, [&](const auto& index) {
+            return std::ranges::count(index.second, column.name) > 0;
+        });
+        const bool hides_type = !column.charset.empty() || column.kind == binary ||
+                                column.kind == float32 || column.kind == float64;
+        if (is_unique && (hides_type || later != name)) return true;
+    }
+    return !is_found && now.unique_indexes.size() != 1;
+}
+
+bool may_shorten_index(const described_table& now, const std::string& dropped) {
+    const auto is_dropped = [&](const std::string& name) {
+        return base::equals_ignoring_case(name, dropped);
+    };
+    // After the swap, the catalog no longer shows which keys had the column.
+    if (std::ranges::none_of(now.definition.columns, is_dropped, &column_definition::name))
+        return now.unique_indexes.size() != 1;
+    return std::ranges::any_of(now.unique_indexes, [&](const auto& index) {
+        return index.second.size() > 1 && std::ranges::any_of(index.second, is_dropped);
+    });
+}
+
+// The catalog lists an expression in an index as a column without a name.
+result<bool> has_computed_index(session& server, const table_name& name,
+                                const described_table& now) {
+    auto computed = list_generated_columns(server, name);
+    if (!computed) return pass(computed);
+    computed->emplace_back();
+    return std::ranges::any_of(now.unique_indexes, [&](const auto& index) {
+        return std::ranges::find_first_of(index.second, *computed) != index.second.end();
+    });
+}
+
+}  // namespace
+
+// Integers keep their values in a strict mode, and migrations often widen them in several steps.
+bool modifies_key(const table_state& table, key_columns key, const statement& parsed) {
+    return std::ranges::any_of(key, [&](std::size_t index) {
+        const auto& column = table.definition->columns[index];
+        const bool stays_integer = column.kind == column_kind::integer && parsed.sets_only_integers;
+        if (stays_integer && parsed.is_strict && !table.is_key_modified) return false;
+        return modifies(parsed, column);
+    });
+}
+
+// Definitions do not show a rounding, the order of a SET's labels, or bytes that were cut off.
+bool renews_keys(const table_state& table, key_columns key, const statement& parsed) {
+    using enum column_kind;
+    if (parsed.renumbers && table.has_zero_key) return true;
+    return std::ranges::any_of(key, [&](std::size_t index) {
+        const auto& column = table.definition->columns[index];
+        const bool may_change = column.kind == float32 || column.kind == float64 ||
+                                column.kind == set || (column.kind == binary && !parsed.is_strict);
+        return may_change && modifies(parsed, column);
+    });
+}
+
+result<bool> may_change_generated_key(session& server, const table_state& table, key_columns key,
+                                      const statement& parsed) {
+    if (key.empty() || (parsed.modified_columns.empty() && !parsed.converts_text)) return false;
+    const auto generated = list_generated_columns(server, table.name);
+    if (!generated) return pass(generated);
+    return std::ranges::any_of(key, [&](std::size_t index) {
+        return std::ranges::count(*generated, table.definition->columns[index].name) > 0;
+    });
+}
+
+result<bool> may_narrow_unique_key(session& server, const table_name& name,
+                                   const statement& parsed) {
+    if (parsed.dropped_columns.empty() && parsed.modified_columns.empty()) return false;
+    const auto now = describe_table(server, name);
+    if (!now) return now.error().kind == error_kind::temporary ? pass(now) : result<bool>(true);
+    // The swap may have come between the queries for the columns and for the indexes.
+    const auto again = describe_table(server, name);
+    if (!again && again.error().kind == error_kind::temporary) return pass(again);
+    if (!again || again->definition != now->definition) return true;
+    const auto merges = [&](const auto& each) { return may_merge_values(*now, each, parsed); };
+    const auto shortens = [&](const auto& each) { return may_shorten_index(*now, each); };
+    if (std::ranges::any_of(parsed.modified_columns, merges) ||
+        std::ranges::any_of(parsed.dropped_columns, shortens))
+        return true;
+    return parsed.modified_columns.empty() ? false : has_computed_index(server, name, *now);
+}
+
+}  // namespace weir::connectors::mysql

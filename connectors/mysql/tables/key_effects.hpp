@@ -1,0 +1,26 @@
+// key_effects: whether an ALTER TABLE may change record keys, or make rows duplicates, in a way
+// that the table's next definition does not show. In doubt the answer is yes.
+#pragma once
+
+#include "connectors/mysql/server/session.hpp"
+#include "connectors/mysql/tables/table_state.hpp"
+
+namespace weir::connectors::mysql {
+
+// The columns of a record key, as indexes into the table's definition.
+using key_columns = std::span<const std::uint16_t>;
+
+// Whether the statement changes a key column's type, other than by widening an integer.
+bool modifies_key(const table_state& table, key_columns key, const statement& parsed);
+// Whether rows may get other keys, even if the key's types look the same afterwards.
+bool renews_keys(const table_state& table, key_columns key, const statement& parsed);
+// A generated key changes with the columns that it is computed from.
+result<bool> may_change_generated_key(session& server, const table_state& table, key_columns key,
+                                      const statement& parsed);
+
+// Whether rows of the table may be duplicates in a copy that the statement has altered. The tools
+// for online schema changes drop such rows.
+result<bool> may_narrow_unique_key(session& server, const table_name& name,
+                                   const statement& parsed);
+
+}  // namespace weir::connectors::mysql
