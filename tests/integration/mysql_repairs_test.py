@@ -9,7 +9,7 @@ import urllib.error
 import pymysql
 from mysql_pipeline import FAMILY, GATE, ITEMS, main, mysql_only, numbers, only_on
 from mysql_server import execute
-from sync_edits import problem
+from sync_edits import problem, reset
 from sync_pair import EVOLVING, scenario
 
 
@@ -626,6 +626,21 @@ def a_type_that_an_exact_copy_does_not_follow_is_a_problem(shop):
     shop.start_copy("a", "b", **{"schema.evolution": "basic"})
     shop.source("alter table a modify x varbinary(20); alter table b modify x bit(8)")
     problem(shop, "copy", "column x of table shop.a .* alters its new values.*and 1 more tables")
+
+
+@scenario
+def spaces_that_a_short_column_cuts_off_are_a_problem(shop):
+    shop.source("create table items(id int primary key, s varchar(3))")
+    shop.start_copy("items", **{"schema.evolution": "basic"})
+    shop.apply("items", """alter table items modify s varchar(9);
+        insert into items values (1, 'éé ')""")
+    assert not shop.weir.trace("copy")
+    shop.source("insert into items values (2, 'éé  ')")
+    problem(shop, "copy", "column s of table shop.items .* trailing spaces")
+    shop.target("alter table shop.items alter s type varchar(9)")
+    reset(shop, "copy")
+    shop.equal("items")
+    shop.until(lambda: not shop.weir.trace("copy"), "the problem has ended")
 
 
 main()

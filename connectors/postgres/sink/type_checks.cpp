@@ -66,7 +66,35 @@ void check_changes(table_notes& notes, table_feed& feed, const outline_change& c
     notes.note_change(*feed.noted);
 }
 
+bool loses_spaces(const target_column& column, std::string_view text) {
+    // The modifier counts the four bytes of a value's header.
+    const auto length_max = column.modifier - 4;
+    if (length_max < 0 || std::ssize(text) <= length_max || !text.ends_with(' ')) return false;
+    if (column.cast_type != "character varying") return false;
+    const auto length =
+        std::ranges::count_if(text, [](char each) { return (each & 0xc0) != 0x80; });
+    const auto spaces =
+        std::ssize(text) - std::ssize(text.substr(0, text.find_last_not_of(' ') + 1));
+    return length > length_max && length - spaces <= length_max;
+}
+
 }  // namespace
+
+void check_trailing_spaces(table_notes& notes, table_feed& feed, sink_row row) {
+    if (!feed.noted->is_copy || !feed.outline) return;
+    const auto& table = feed.table->writer->table();
+    for (std::size_t index = 0; index < table.columns.size(); ++index) {
+        const auto& column = table.columns[index];
+        if (row[index].is != cell_state::text || !loses_spaces(column, row[index].text())) continue;
+        // The padding of char(n) has no meaning.
+        const auto* source = feed.outline->find(column.name);
+        if (source != nullptr && source->base_type().starts_with("character(")) continue;
+        notes.note_difference(*feed.noted,
+                              "column " + column.name + " of table " + table.name.text() +
+                                  " has the type " + column.declared_type +
+                                  ", which has cut trailing spaces off a value; widen it; ");
+    }
+}
 
 void check_types(table_set& tables, table_feed& feed, const outline_change& change,
                  const evolution_plan& plan) {

@@ -10,4 +10,7 @@ namespace weir::connectors::postgres {
 void check_types(table_set& tables, table_feed& feed, const outline_change& change,
                  const evolution_plan& plan);
 
+// Postgres rejects a value that is too long for a varchar, unless only spaces are in excess.
+void check_trailing_spaces(table_notes& notes, table_feed& feed, sink_row row);
+
 }  // namespace weir::connectors::postgres
