@@ -211,6 +211,15 @@ def compares_a_postgres_source_in_the_same_sink(shop):
 
 
 @full_scenario
+def a_table_that_the_user_cannot_see_may_still_exist(shop):
+    shop.use_own_server()
+    shop.source(ITEMS)
+    shop.start_copy("items")
+    shop.source("revoke select on *.* from weir; grant select on shop.marks to weir")
+    assert "or the source's user may not read the table" in verb(shop, "verify", 1)
+
+
+@full_scenario
 def compares_iceberg_tables(shop):
     if not os.path.exists(os.path.join(os.path.dirname(WEIR), "connectors/iceberg.so")):
         return

@@ -248,9 +248,11 @@ database_result<std::vector<std::string>> find_strays(const compared_servers& se
         known.insert(topic);
         if (!row.is_true("is_there") || !copies.insert(name.quoted()).second) continue;
         const auto schema = row.string("source_schema");
-        const auto cause = schema.empty() ? "it gets no more changes of topic " + topic
-                                          : "the source no longer captures " + schema + "." +
-                                                row.string("source_table");
+        auto cause = schema.empty() ? "it gets no more changes of topic " + topic
+                                    : "the source no longer captures " + schema + "." +
+                                          row.string("source_table");
+        // MySQL lists only the tables that the user may read, but its binlog has all.
+        if (servers.provider != nullptr) cause += ", or the source's user may not read the table";
         out.push_back(line_about(
             name, "extra",
             cause + "; if nothing needs this table, run: DROP TABLE " + name.quoted() + ";"));
