@@ -533,6 +533,16 @@ def mask_that_a_filter_keeps_from_streamed_rows_is_a_problem(sync):
 
 
 @full_scenario
+def column_that_flat_also_writes_is_a_problem(sync):
+    flat = {"format": "flat"}
+    sync.source(TABLES + "alter table items add __op text")
+    sync.start(None, flat)
+    problem(sync, "shop", "public.items has the column __op")
+    edit(sync, flat | {"columns.exclude": ["public.items.__op"]})
+    sync.until(lambda: "has the column" not in sync.weir.trace("shop"), "the problem has ended")
+
+
+@full_scenario
 def plan_says_that_snapshot_options_start_no_snapshot(sync):
     start_rows(sync, {"snapshot.filter": {"public.items": "id < 9"}}, {})
     assert "public.items that the former" in effects(sync, sync.components(source=PLAIN))["shop"]

@@ -48,9 +48,6 @@ void table_notices::begins(const table_schema& table) {
     look_at_rules(table);
     if (const auto names = check_avro_names(table.of(), options_); !names.text.empty())
         count(names.text, names.text);
-    if (const auto name = find_flat_collision(table.of(), options_); !name.empty())
-        texts_.push_back(name_of(table.of()) + ", column " + name +
-                         ": format = \"flat\" adds a field of that name, so records have both");
 }
 
 name_notice check_avro_names(const relation& table, const event_options& options) {
@@ -79,7 +76,9 @@ std::string find_flat_collision(const relation& table, const event_options& opti
     if (options.format != event_format::flat) return {};
     for (const auto* name : {"__deleted", "__op", "__table", "__lsn", "__source_ts_ms"}) {
         const auto found = std::ranges::find(table.columns, name, &column::name);
-        if (found != table.columns.end() && options.columns.captures(table, *found)) return name;
+        if (found == table.columns.end() || !options.columns.captures(table, *found)) continue;
+        return "table " + name_of(table) + " has the column " + name +
+               ", which format = \"flat\" also writes; exclude it, or choose another format";
     }
     return {};
 }

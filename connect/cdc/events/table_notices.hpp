@@ -34,7 +34,7 @@ struct name_notice {
 };
 name_notice check_avro_names(const relation& table, const event_options& options);
 
-// A captured column that has the name of a field which format = "flat" adds; empty if none has.
+// Reports a captured column with the name of a field that format = "flat" adds; empty if none has.
 std::string find_flat_collision(const relation& table, const event_options& options);
 
 class table_notices {

@@ -153,9 +153,7 @@ void task_report::set_problem() {
             !progress->second.error.empty())
             add(progress->second.error);
         if (!table.is_present || task_.settings.accepts_differences) continue;
-        if (!table.flat_collision.empty())
-            add("table " + name.text() + " has the column " + table.flat_collision +
-                ", which format = \"flat\" also writes; exclude it, or choose another format");
+        if (!table.flat_collision.empty()) add(table.flat_collision);
         if (table.has_skipped_rows)
             add("table " + name.text() +
                 " had to be read again, but snapshot.filter may skip rows "

@@ -65,10 +65,7 @@ void table_events::adopt(table_state& table, const table_definition& definition,
     table.relation = std::make_shared<const cdc::relation>(describe(table));
     const auto& options = task_.settings.events;
     note_hidden_columns(table, options.columns);
-    if (auto name = find_flat_collision(*table.relation, options); name != table.flat_collision) {
-        table.flat_collision = std::move(name);
-        task_.tables.note_status(table);
-    }
+    check_field_names(table, *table.relation);
     const auto& schema = task_.writer->schema_of(*table.relation);
     std::tie(table.row_digest, table.key_digest) =
         option_digests(*table.relation, schema, task_.settings);
@@ -86,6 +83,14 @@ void table_events::adopt(table_state& table, const table_definition& definition,
     const auto json = definition_json(table, schema, options);
     if (json != table.written_definition || begins_snapshot)
         write_definition(table, json, begins_snapshot);
+}
+
+void table_events::check_field_names(table_state& table, const cdc::relation& relation) {
+    auto collision = find_flat_collision(relation, task_.settings.events);
+    if (collision == table.flat_collision) return;
+    if (!collision.empty()) task_.host.warn(collision);
+    table.flat_collision = std::move(collision);
+    task_.tables.note_status(table);
 }
 
 bool table_events::note_route(table_state& table, const cdc::relation& relation) const {
@@ -354,7 +359,7 @@ void table_events::follow_options(table_state& table) {
                "has had changes that skipped.operations left out");
     if (table.row_digest.empty()) return;
     const auto relation = describe(table);
-    table.flat_collision = find_flat_collision(relation, settings.events);
+    check_field_names(table, relation);
     const auto [row, key] = option_digests(relation, task_.writer->schema_of(relation), settings);
     if (row == table.row_digest && key == table.key_digest) return;
     const bool lacks_deletes = note_route(table, relation);
