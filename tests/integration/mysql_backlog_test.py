@@ -2,7 +2,7 @@
 catalog no longer shows them. Method: stop Weir, migrate, and compare the copy with the server."""
 import json
 
-from mysql_pipeline import FAMILY, main
+from mysql_pipeline import FAMILY, ITEMS, main, mysql_only, only_on
 from mysql_server import PASSWORD
 from reading import read_to_end
 from sync_pair import scenario
@@ -180,6 +180,121 @@ def a_table_whose_keys_the_user_may_not_read_is_a_problem(shop):
     shop.restart()
     shop.settle()
     assert not shop.source_problems()
+
+
+@scenario
+def a_cascade_passes_through_a_key_that_is_gone_again(shop):
+    shop.source(FAMILY + """create table toys(id int primary key);
+        insert into toys select id from children""")
+    shop.capture = {"on_cascade": "reread", "tables": ["toys", "marks"]}
+    after_backlog(shop, """alter table toys add constraint owned foreign key (id)
+            references children(id) on delete cascade;
+        delete from parents where id = 1; alter table toys drop foreign key owned""", "toys")
+
+
+@scenario
+def an_added_table_begins_with_its_snapshot(shop):
+    shop.source(FAMILY)
+    shop.capture = {"tables": ["marks", "fresh*"]}
+    shop.start_copy()
+    shop.settle()
+    shop.weir.stop()
+    shop.source("""insert into children values (9, 3); delete from parents where id = 3;
+        rename table parents to second; create table if not exists fresh(id int primary key);
+        insert into fresh values (1); delete from fresh""")
+    shop.capture["tables"].append("children")
+    shop.run()
+    shop.settle()
+    shop.equal("children")
+    assert not shop.events("children", "c")
+    assert [each["op"] for each in shop.events("fresh")] == ["c", "d"]
+
+
+@scenario
+def a_swap_to_a_signed_column_may_drop_rows(shop):
+    shop.source("""create table items(id int primary key, n int unsigned unique);
+        insert into items values (1, 3000000000), (2, 3000000001)""")
+    after_backlog(shop, """create table _items_gho like items;
+        alter table _items_gho modify n int;""" + SWAP, "items")
+
+
+@scenario
+def a_swap_to_a_serial_column_may_drop_rows(shop):
+    shop.source("""create table items(id int primary key, n bigint unsigned not null);
+        insert into items values (1, 7), (2, 7)""")
+    after_backlog(shop, """create table _items_gho like items;
+        alter table _items_gho modify n serial;""" + SWAP, "items")
+
+
+@scenario
+def keys_that_are_clipped_or_renumbered_leave_no_row(shop):
+    shop.source("""create table a(id int unsigned primary key); insert into a values (3000000000);
+        create table b(id decimal(5, 2) primary key); insert into b values (-1), (2);
+        create table c(id int primary key, n int not null unique); insert into c values (1, 0)""")
+    shop.capture = {"message.key.columns": "shop.c:n"}
+    after_backlog(shop, """alter table c modify n int not null auto_increment; set sql_mode = '';
+        alter table a modify id int; alter table b modify id decimal(5, 2) unsigned""",
+                  "a", "b", "c")
+    assert all(shop.events(each, "t") for each in "abc")
+
+
+@scenario
+def a_key_with_other_bytes_follows_a_truncate(shop):
+    """With `exact`, a BIGINT is a number in JSON, and a BIGINT UNSIGNED is a string."""
+    shop.source("""create table a(id int unsigned primary key); create table b like a;
+        insert into a values (1); insert into b values (1)""")
+    after_backlog(shop, """alter table a modify id bigint unsigned; insert into a values (2);
+        alter table b modify id bigint; insert into b values (2)""", "a", "b")
+    assert shop.events("a", "t") and not shop.events("b", "t")
+
+
+@scenario
+def a_rebuild_computes_a_column_in_another_time_zone(shop):
+    shop.source("""create table items(id int primary key, at timestamp null,
+            day date as (date(at)) stored);
+        insert into items(id, at) values (1, '2024-01-01 01:00:00');
+        create table plain(id int primary key, n int, twice int as (2 * n) stored);
+        insert into plain(id, n) values (1, 1)""")
+    shop.start_copy()
+    shop.expect("select day::text from shop.items", "2024-01-01")
+    shop.equal("plain")
+    shop.source("""set time_zone = '-03:30'; alter table plain add index(n), algorithm = copy;
+        alter table items add index(day), algorithm = copy""")
+    shop.expect("select day::text from shop.items", "2023-12-31")
+    shop.settle()
+    assert len(shop.events("plain")) == 1
+
+
+@scenario
+@only_on("mariadb")
+def bytes_that_become_a_uuid_later_are_still_bytes(shop):
+    shop.source("create table items(id int primary key, u varbinary(36))")
+    after_backlog(shop, """create index by_u on items(u); insert into items values (1, uuid());
+        alter table items modify u char(36); alter table items modify u uuid""")
+    shop.expect("select u::text from shop.items", *shop.source("select u from items"))
+
+
+@scenario
+@mysql_only
+def transactions_without_gtids_are_a_gap(shop):
+    def set_modes(*modes):
+        for each in modes:
+            shop.source(f"set global gtid_mode = {each}")
+
+    shop.use_own_server()
+    shop.source(ITEMS)
+    shop.start_copy("items")
+    for change in "do 1", "delete from items where id = 1":
+        shop.settle()
+        shop.weir.stop()
+        set_modes("ON_PERMISSIVE", "OFF_PERMISSIVE", "OFF")
+        shop.source(change)
+        set_modes("OFF_PERMISSIVE", "ON_PERMISSIVE", "ON")
+        shop.run()
+    shop.stops("gtid_mode was not ON", "on_gap")
+    shop.capture["on_gap"] = "resnapshot"
+    shop.restart()
+    shop.equal("items")
 
 
 main()

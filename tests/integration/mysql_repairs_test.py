@@ -643,4 +643,33 @@ def spaces_that_a_short_column_cuts_off_are_a_problem(shop):
     shop.until(lambda: not shop.weir.trace("copy"), "the problem has ended")
 
 
+@scenario
+@only_on("mariadb")
+def a_char_key_without_padding_is_read_whole(shop):
+    shop.source("""create table items(id char(9) collate utf8mb4_nopad_bin primary key);
+        insert into items values ('a'), ('a\\t'), ('b'), ('b\\n'), ('b c')""")
+    shop.capture = {"snapshot.chunk_rows": 1}
+    shop.start_copy("items")
+    assert len(shop.events("items")) == 5
+
+
+@scenario
+def a_cascade_lets_the_running_read_finish(shop):
+    shop.source(f"""create table parents(id int primary key); insert into parents values (0), (1);
+        create table items(id int primary key, parent int,
+            foreign key (parent) references parents(id) on delete cascade);
+        insert into items select g, g = 1 from {numbers(500)}""")
+    shop.capture = {"on_cascade": "reread", "snapshot.chunk_rows": 100,
+                    "snapshot.filter": {"shop.items": GATE}}
+    shop.source("do get_lock('gate', 60)")
+    shop.run()
+    shop.await_events("items", 200)
+    shop.source("delete from parents where id = 1")
+    shop.settle()
+    shop.source("do release_lock('gate')")
+    shop.await_events("items", 999)
+    shop.until(lambda: "".join(each["op"] for each in shop.events("items")) ==
+               500 * "r" + "t" + 499 * "r", "two whole reads")
+
+
 main()

@@ -45,7 +45,7 @@ bool has_ahead(token_reader tokens, std::string_view words) {
 void read_modified_column(token_reader& tokens, statement& into) {
     into.sets_only_integers &= tokens.is("tinyint smallint mediumint int integer bigint serial");
     into.renumbers |= has_ahead(tokens, "auto_increment serial");
-    into.may_drop_rows |= has_ahead(tokens, "unique key check collate character charset");
+    into.may_drop_rows |= has_ahead(tokens, "unique key serial check collate character charset");
     // The column may be part of the key.
     raise_effect(into,
                  clause_has(tokens, "as") ? row_effect::replaces_rows : row_effect::changes_values);

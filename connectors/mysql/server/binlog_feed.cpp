@@ -73,6 +73,26 @@ result<std::uint32_t> read_file_time(session& server, const std::string& file) {
     }
 }
 
+// While gtid_mode is ON, the server ends the stream with an error at such a transaction.
+result<> check_anonymous_transactions(session& server, const std::string& file,
+                                      const gtid_set& delivered) {
+    const auto asked = request_binlog(
+        server, {.from = {{}, file, first_event_offset}, .by_gtid = false, .waits = false});
+    if (!asked) return asked;
+    while (true) {
+        const auto bytes = server.next_event();
+        if (!bytes && bytes.error().text.contains("anonymous"))
+            return fail("the server has logged transactions while gtid_mode was not ON",
+                        error_kind::gap);
+        if (!bytes) return fail(bytes.error().text, error_kind::temporary);
+        const auto next = read_event(*bytes);
+        if (!next) return {};
+        if (next->type != event_type::gtid && next->type != event_type::tagged_gtid) continue;
+        const auto first = read_gtid(*next);
+        if (!first || !delivered.contains(first->id)) return {};
+    }
+}
+
 result<std::unique_ptr<binlog_feed>> binlog_feed::open(std::unique_ptr<session> server,
                                                        const binlog_request& request) {
     if (auto asked = request_binlog(*server, request); !asked) return pass(asked);

@@ -85,7 +85,7 @@ result<described_table> describe_table(session& server, const table_name& name) 
     out.is_innodb = table->front()[0] == "InnoDB";
     const auto rows = server.query(
         "SELECT COLUMN_NAME, COLUMN_TYPE, IS_NULLABLE, CHARACTER_SET_NAME, COLUMN_DEFAULT IS NULL, "
-        "COLUMN_DEFAULT, EXTRA, COLUMN_KEY "
+        "COLUMN_DEFAULT, EXTRA, COLUMN_KEY, COLLATION_NAME "
         "FROM information_schema.COLUMNS" +
         about_table(name) + " ORDER BY ORDINAL_POSITION");
     if (!rows) return pass(rows);
@@ -110,6 +110,14 @@ result<described_table> describe_table(session& server, const table_name& name) 
         if (row[7] == "PRI") marked.push_back(row[0]);
     }
     if (auto keyed = read_key(server, name, std::move(marked), out); !keyed) return pass(keyed);
+    // With such a collation, MariaDB's index sorts a CHAR with its padding, but comparisons ignore
+    // that. A prefix of the whole length makes the server sort as it compares.
+    for (std::size_t part = 0; part < out.prefixes.size(); ++part) {
+        const auto index = out.definition.key[part];
+        const auto& column = out.definition.columns[index];
+        if (column.is_padded && (*rows)[index][8].contains("nopad") && out.prefixes[part].empty())
+            out.prefixes[part] = std::to_string(column.size);
+    }
     return out;
 }
 
@@ -123,13 +131,15 @@ result<bool> writes_other_tables(session& server, const table_name& name) {
     return !rows->empty();
 }
 
-result<std::vector<std::string>> list_generated_columns(session& server, const table_name& name) {
-    const auto rows = server.query("SELECT COLUMN_NAME FROM information_schema.COLUMNS" +
-                                   about_table(name) + " AND GENERATION_EXPRESSION <> ''");
+result<std::vector<generated_column>> list_generated_columns(session& server,
+                                                             const table_name& name) {
+    const auto rows = server.query(
+        "SELECT COLUMN_NAME, GENERATION_EXPRESSION, EXTRA FROM information_schema.COLUMNS" +
+        about_table(name) + " AND GENERATION_EXPRESSION <> ''");
     if (!rows) return pass(rows);
-    std::vector<std::string> out;
+    std::vector<generated_column> out;
     for (const auto& row : *rows)
-        out.push_back(row[0]);
+        out.push_back({row[0], row[1], row[2].contains("STORED")});
     return out;
 }
 

@@ -28,7 +28,13 @@ constexpr unsigned system_versioned_code = 1;
 // Has no columns if the table does not exist. A permanent error names what Weir cannot decode.
 result<described_table> describe_table(session& server, const table_name& name);
 
-result<std::vector<std::string>> list_generated_columns(session& server, const table_name& name);
+struct generated_column {
+    std::string name;
+    std::string expression;
+    bool is_stored = false;
+};
+result<std::vector<generated_column>> list_generated_columns(session& server,
+                                                             const table_name& name);
 
 // Whether it is a view, or has a trigger that the user can see.
 result<bool> writes_other_tables(session& server, const table_name& name);

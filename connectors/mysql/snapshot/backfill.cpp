@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::int64_t second_us = 1'000'000;
 constexpr std::int64_t retry_us = 5 * second_us;
-constexpr std::int64_t reread_us = 60 * second_us;
+constexpr std::int64_t reread_pause_us = 60 * second_us;
 
 constexpr cdc::condition_syntax mysql_conditions = {
     .keywords = "and or not is in like case when then else",
@@ -76,9 +76,14 @@ backfill::backfill(const tools& with, std::function<void()> on_chunk)
                .events = with.task.settings.events,
                .on_chunk = std::move(on_chunk)}) {}
 
-bool backfill::skips_changes(const table_state& table) const {
-    if (table.reads.empty() || !table.definition->key.empty() || !table.reads.front().is_required())
-        return false;
+bool backfill::skips_changes(const table_state& table, const logged_commit& by) const {
+    if (table.reads.empty() || !table.reads.front().is_required()) return false;
+    // The source has not followed the foreign keys of an added table, so it would miss cascades.
+    // MariaDB's XA COMMIT may not be visible to the read yet.
+    if (table.reads.front().skips_backlog && !table.has_records && by.xid.empty() &&
+        by.end <= with_.task.facts.end.place())
+        return true;
+    if (!table.definition->key.empty()) return false;
     return !table.has_records || table.reads.front().truncates ||
            with_.task.settings.events.format == cdc::event_format::exact;
 }
@@ -134,8 +139,8 @@ bool backfill::start_next() {
         auto& table = task.tables.entry(name);
         const auto& read = table.reads.front();
         const auto& progress = with_.history.tables[name];
-        const bool is_too_soon =
-            read.truncates && read.is_required() && task.now_us < progress.truncated_us + reread_us;
+        const bool is_too_soon = read.truncates && read.is_required() &&
+                                 task.now_us < progress.reread_us + reread_pause_us;
         if (read.kind == read_kind::paused || is_too_soon || task.now_us < progress.retry_us)
             continue;
         start(table);
@@ -153,7 +158,7 @@ void backfill::start(table_state& table) {
         read = {read_kind::repair};
         with_.events.note_skipped_rows(table);
         with_.events.truncate(table);
-        with_.history.tables[table.name].truncated_us = task.now_us;
+        with_.history.tables[table.name].reread_us = task.now_us;
     }
     if (read.kind == read_kind::initial && !snapshot_) snapshot_ = initial_tables(task.tables);
     job_.emplace(&table, table.epoch, task.now_us).has_rows = !read.after.empty();
@@ -321,6 +326,10 @@ void backfill::end_chunk() {
         table.reads.front().after = std::move(done->last_key);
         return with_.task.tables.note_change(table);
     }
+    // The table's rows stay whole for a while, even if the next cascade has come already.
+    if (auto& reread_us = with_.history.tables[table.name].reread_us;
+        reread_us != 0 && table.reads.front().is_required())
+        reread_us = with_.task.now_us;
     with_.history.end(table.name, table.reads.front(), "");
     table.reads.erase(table.reads.begin());
     with_.task.tables.note_status(table);

@@ -32,8 +32,8 @@ class backfill {
     // Null if no table is being read.
     const table_state* reading() const { return job_ ? job_->table : nullptr; }
 
-    // Whether the table's read will deliver the effect of its streamed changes.
-    bool skips_changes(const table_state& table) const;
+    // Whether the table's read will deliver the effect of this transaction's changes.
+    bool skips_changes(const table_state& table, const logged_commit& by) const;
     // For each change that is skipped for this reason, or has become a record.
     void note_change(const table_state& table, const logged_commit& by,
                      std::span<const cdc::cell> before, std::span<const cdc::cell> after);

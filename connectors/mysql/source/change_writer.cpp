@@ -274,7 +274,7 @@ void change_writer::write_row() {
     const auto note = [&] {
         with_.reads.note_change(table, author_, rows_.before(), rows_.after());
     };
-    if (with_.reads.skips_changes(table)) return note();
+    if (with_.reads.skips_changes(table, author_)) return note();
     with_.events.before_row(table, rows_.after());
     if (rows_.has_ambiguous_key()) with_.events.note_ambiguous_key(table);
     if (!std::exchange(table.has_changes, true)) with_.task.tables.note_change(table);

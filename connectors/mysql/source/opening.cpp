@@ -130,6 +130,22 @@ result<> opening::read_file_facts() {
     return {};
 }
 
+// Each change of gtid_mode begins a new file.
+result<> opening::check_later_files() const {
+    const auto& stored = task_.stored;
+    const auto& facts = task_.facts;
+    const auto current = stored.reached->place().file;
+    if (facts.is_mariadb || !stored.by_gtid || stored.server != facts.identity() || current == 0)
+        return {};
+    const auto later = std::ranges::find_if(
+        facts.files, [&](const binlog_file& each) { return file_number(each.name) > current; });
+    if (later == facts.files.end()) return {};
+    const auto reader =
+        session::open(task_.settings.login, task_.server->address(), binlog_feed::silence_max);
+    if (!reader) return pass(reader);
+    return check_anonymous_transactions(**reader, later->name, stored.reached->gtids);
+}
+
 result<> opening::check_findings() {
     const bool has_no_position = !task_.stored.reached;
     auto found = setting_findings(task_.facts, task_.settings, captured_);
@@ -175,8 +191,10 @@ result<> opening::choose_position(const std::optional<error>& gap) {
     if (verdict.is != continues) return pass_gap(verdict.is == purged, verdict.reason);
     if (stored.server.empty() || stored.server == facts.identity())
         stored.history.add(facts.history);
-    if (!gap) return {};
-    return pass_gap(is_file_purged(stored, facts), gap->text);
+    if (gap) return pass_gap(is_file_purged(stored, facts), gap->text);
+    const auto checked = check_later_files();
+    if (checked || checked.error().kind != error_kind::gap) return checked;
+    return pass_gap(false, checked.error().text);
 }
 
 result<> opening::pass_gap(bool is_purged, const std::string& reason) {
@@ -304,6 +322,7 @@ void opening::survey() {
         events_.renew(table, !reads         ? read_kind::definition
                              : starts_over_ ? read_kind::initial
                                             : read_kind::repair);
+        table.reads.front().skips_backlog = reads && !starts_over_;
         table.has_records |= is_takeover;
         table.has_changes = false;
     }

@@ -19,6 +19,7 @@ class opening {
   private:
     result<> check_findings();
     result<> read_file_facts();
+    result<> check_later_files() const;
     result<> choose_position(const std::optional<error>& gap);
     result<> pass_gap(bool is_purged, const std::string& reason);
     void create_writer();

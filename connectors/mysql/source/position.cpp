@@ -142,7 +142,8 @@ bool read_reads(const tree& list, std::vector<pending_read>& into) {
         const auto kind = each["kind"].string();
         if (kind.size() != 1 || !std::string_view("dsrip").contains(kind)) return false;
         into.push_back({static_cast<read_kind>(kind.front()), std::string(each["where"].string()),
-                        texts_of(each["after"]), each["truncates"].is_true()});
+                        texts_of(each["after"]), each["truncates"].is_true(),
+                        each["skips_backlog"].is_true()});
         if (!std::ranges::all_of(into.back().after, is_literal)) return false;
     }
     return true;
@@ -275,7 +276,8 @@ std::string offset_of(const table_state& table) {
             tree::object({{"kind", std::string(1, static_cast<char>(each.kind))},
                           {"where", each.condition},
                           {"after", hides_key(table) ? tree::array() : tree::array_of(each.after)},
-                          {"truncates", each.truncates}}));
+                          {"truncates", each.truncates},
+                          {"skips_backlog", each.skips_backlog}}));
     out.set("reads", std::move(reads));
     return out.dump();
 }

@@ -20,9 +20,10 @@ bool is_sequence(const table_map& map) {
 bool agrees(const column_definition& mapped, const column_definition& known) {
     using enum column_kind;
     if (mapped.name != known.name) return false;
-    return mapped.has_type_of(known) ||
-           (mapped.kind == binary &&
-            (known.kind == uuid || known.kind == inet4 || known.kind == inet6));
+    if (mapped.has_type_of(known)) return true;
+    if (mapped.kind != binary) return false;
+    return known.kind == inet4 ? mapped.size == 4
+                               : mapped.size == 16 && (known.kind == uuid || known.kind == inet6);
 }
 
 }  // namespace

@@ -178,6 +178,10 @@ result<bool> cascade_watch::follow(const statement& parsed) {
     });
     for (const auto& each : names)
         follow_constraints(each, parsed);
+    // The catalog may have lost a new key again, and so would not lead to its parent.
+    for (const auto& each : parsed.foreign_keys) {
+        if (graph_.is_parent(each.parent)) names.push_back(each.parent);
+    }
     const auto read = read_keys(*task_.server, names, graph_);
     if (!read) return pass(read);
     for (const auto& each : *read)
@@ -210,7 +214,7 @@ void cascade_watch::act(std::span<const cascade_graph::effect> effects, const ta
             // Only the chunks that are not delivered yet are outdated.
             ++table->epoch;
         } else if (task_.settings.rereads_cascades) {
-            task_.tables.add_read(*table, {.kind = read_kind::repair, .truncates = true});
+            task_.tables.add_reread(*table);
         } else {
             events_.note_difference(*table,
                                     "may have changed without events: its foreign key " +

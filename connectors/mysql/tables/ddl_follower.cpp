@@ -105,10 +105,9 @@ result<> ddl_follower::complete_effects(statement& parsed) const {
         if (!is_narrowed) return pass(is_narrowed);
         parsed.may_drop_rows |= *is_narrowed;
     }
-    const auto changes_key =
-        may_change_generated_key(*task_.server, *table, key_of(*table), parsed);
-    if (!changes_key) return pass(changes_key);
-    if (*changes_key) parsed.effect = row_effect::replaces_rows;
+    const auto effect = effect_on_generated_columns(*task_.server, *table, key_of(*table), parsed);
+    if (!effect) return pass(effect);
+    parsed.effect = std::max(parsed.effect, *effect);
     return {};
 }
 
@@ -223,6 +222,8 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
         // The catalog is ahead of the stream, so this statement may have created the table.
         inherit_names(*model, table);
     }
+    for (auto& each : table.reads)
+        each.skips_backlog = false;
     note_altered(table, parsed.effect, "was filled by a statement");
 }
 

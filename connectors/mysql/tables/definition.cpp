@@ -28,7 +28,8 @@ bool keeps_values(const column_definition& before, const column_definition& now)
     if (now.kind == column_kind::text)
         return now.size == 0 || (before.size != 0 && now.size >= before.size);
     if (now.kind == column_kind::integer)
-        return now.size >= before.size && (before.is_unsigned || !now.is_unsigned);
+        return before.is_unsigned == now.is_unsigned ? now.size >= before.size
+                                                     : before.is_unsigned && now.size > before.size;
     return before.has_type_of(now);
 }
 

@@ -19,7 +19,6 @@ bool modifies(const statement& parsed, const column_definition& column) {
 // as by resetting a collation. `now` may be from before or after the statement.
 bool may_merge_values(const described_table& now, const std::string& name,
                       const statement& parsed) {
-    using enum column_kind;
     const auto renamed = std::ranges::find(parsed.renamed_columns, name,
                                            &std::pair<std::string, std::string>::first);
     const auto& later = renamed == parsed.renamed_columns.end() ? name : renamed->second;
@@ -32,9 +31,7 @@ bool may_merge_values(const described_table& now, const std::string& name,
         const bool is_unique = std::ranges::any_of(now.unique_indexes, [&](const auto& index) {
             return std::ranges::count(index.second, column.name) > 0;
         });
-        const bool hides_type = !column.charset.empty() || column.kind == binary ||
-                                column.kind == float32 || column.kind == float64;
-        if (is_unique && (hides_type || later != name)) return true;
+        if (is_unique && (column.kind != column_kind::integer || later != name)) return true;
     }
     return !is_found && now.unique_indexes.size() != 1;
 }
@@ -54,12 +51,26 @@ bool may_shorten_index(const described_table& now, const std::string& dropped) {
 // The catalog lists an expression in an index as a column without a name.
 result<bool> has_computed_index(session& server, const table_name& name,
                                 const described_table& now) {
-    auto computed = list_generated_columns(server, name);
-    if (!computed) return pass(computed);
-    computed->emplace_back();
+    const auto generated = list_generated_columns(server, name);
+    if (!generated) return pass(generated);
+    const auto is_computed = [&](const std::string& column) {
+        return column.empty() ||
+               std::ranges::count(*generated, column, &generated_column::name) > 0;
+    };
     return std::ranges::any_of(now.unique_indexes, [&](const auto& index) {
-        return std::ranges::find_first_of(index.second, *computed) != index.second.end();
+        return std::ranges::any_of(index.second, is_computed);
     });
+}
+
+bool depends_on_time_zone(const generated_column& generated, const table_state& table) {
+    const auto expression = base::lower(generated.expression);
+    if (expression.contains("from_unixtime(") || expression.contains("unix_timestamp("))
+        return true;
+    return table.definition &&
+           std::ranges::any_of(table.definition->columns, [&](const auto& each) {
+               return each.kind == column_kind::timestamp &&
+                      expression.contains(base::lower(quoted_name(each.name)));
+           });
 }
 
 }  // namespace
@@ -74,26 +85,36 @@ bool modifies_key(const table_state& table, key_columns key, const statement& pa
     });
 }
 
-// Definitions do not show a rounding, the order of a SET's labels, or bytes that were cut off.
+// Definitions do not show a rounding, or the order of a SET's labels. Without a strict mode, the
+// server also clips values, and definitions show the limits of only three kinds.
 bool renews_keys(const table_state& table, key_columns key, const statement& parsed) {
     using enum column_kind;
     if (parsed.renumbers && table.has_zero_key) return true;
     return std::ranges::any_of(key, [&](std::size_t index) {
         const auto& column = table.definition->columns[index];
-        const bool may_change = column.kind == float32 || column.kind == float64 ||
-                                column.kind == set || (column.kind == binary && !parsed.is_strict);
+        const auto kind = column.kind;
+        const bool shows_limits = kind == integer || kind == text || kind == enumeration;
+        const bool may_change = kind == float32 || kind == float64 || kind == set ||
+                                (!parsed.is_strict && !shows_limits);
         return may_change && modifies(parsed, column);
     });
 }
 
-result<bool> may_change_generated_key(session& server, const table_state& table, key_columns key,
-                                      const statement& parsed) {
-    if (key.empty() || (parsed.modified_columns.empty() && !parsed.converts_text)) return false;
+result<row_effect> effect_on_generated_columns(session& server, const table_state& table,
+                                               key_columns key, const statement& parsed) {
     const auto generated = list_generated_columns(server, table.name);
     if (!generated) return pass(generated);
-    return std::ranges::any_of(key, [&](std::size_t index) {
-        return std::ranges::count(*generated, table.definition->columns[index].name) > 0;
-    });
+    const bool changes_inputs = !parsed.modified_columns.empty() || parsed.converts_text;
+    auto out = row_effect::none;
+    for (const auto& each : *generated) {
+        if (!changes_inputs && !(each.is_stored && depends_on_time_zone(each, table))) continue;
+        const auto is_same = [&](std::size_t index) {
+            return table.definition->columns[index].name == each.name;
+        };
+        if (std::ranges::any_of(key, is_same)) return row_effect::replaces_rows;
+        out = row_effect::changes_values;
+    }
+    return out;
 }
 
 result<bool> may_narrow_unique_key(session& server, const table_name& name,

@@ -13,7 +13,7 @@ void read_history::end(const table_name& name, const pending_read& read, std::st
                          error.empty() ? "done" : "failed", progress.rows, std::move(error)});
     progress = {
         .ended_rows = read.kind == read_kind::definition ? progress.ended_rows : progress.rows,
-        .truncated_us = progress.truncated_us,
+        .reread_us = progress.reread_us,
         .is_unfinished = is_unfinished};
     ++version;
 }

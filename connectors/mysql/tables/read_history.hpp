@@ -11,8 +11,8 @@ struct read_history {
         std::uint64_t rows = 0;        // of the current read
         std::uint64_t ended_rows = 0;  // of the last one
         std::string error = {};
-        std::int64_t retry_us = 0;  // not before
-        std::int64_t truncated_us = 0;
+        std::int64_t retry_us = 0;   // not before
+        std::int64_t reread_us = 0;  // when a read after a truncate event last began or ended
         int restarts = 0;            // since its last chunk
         bool is_unfinished = false;  // its last read of all rows was stopped or paused
     };

@@ -52,6 +52,16 @@ void table_book::interrupt(table_state& table) {
     note_status(table);
 }
 
+void table_book::add_reread(table_state& table) {
+    const pending_read reread = {.kind = read_kind::repair, .truncates = true};
+    auto& reads = table.reads;
+    const bool has_key = table.definition && !table.definition->key.empty();
+    if (reads.empty() || !reads.front().is_required() || !has_key) return add_read(table, reread);
+    if (reads.size() > 1 && reads[1].is_required()) return;
+    reads.insert(reads.begin() + 1, reread);
+    note_status(table);
+}
+
 void table_book::add_read(table_state& table, pending_read read) {
     auto& reads = table.reads;
     const auto is_runnable = [](const pending_read& each) {
@@ -69,6 +79,7 @@ void table_book::add_read(table_state& table, pending_read read) {
         // It replaces an unfinished one, whose rows may be outdated.
         if (!reads.empty() && reads.front().is_required()) {
             read.truncates |= reads.front().truncates;
+            read.skips_backlog |= reads.front().skips_backlog;
             if (reads.front().kind == read_kind::initial && !table.has_records)
                 read.kind = read_kind::initial;
             reads.erase(reads.begin());

@@ -31,6 +31,9 @@ class table_book {
     void interrupt(table_state& table);
     // Queues a read, unless a waiting one includes it.
     void add_read(table_state& table, pending_read read);
+    // Queues a truncate event and a read. They follow an unfinished read of the whole table,
+    // because frequent cascades would otherwise keep every read from ending.
+    void add_reread(table_state& table);
 
     // The tables with reads.
     const std::set<table_name>& queue() const { return queue_; }

@@ -48,9 +48,9 @@ void table_events::follow_change(table_state& table, const table_definition& nex
 void table_events::adopt(table_state& table, const table_definition& definition,
                          bool begins_snapshot) {
     if (table.relation && table.definition == definition) return;
-    const bool had_chosen_key = table.definition && has_chosen_key(describe(table));
-    const bool has_other_values =
-        had_chosen_key && !keeps_columns(table, key_of(table), definition);
+    // follow_change() compares only the values of the table's own key.
+    const bool has_other_values = table.definition && has_chosen_key(describe(table)) &&
+                                  !keeps_columns(table, key_of(table), definition);
     const auto former_key = table.key_digest;
     if (table.definition) follow_change(table, definition);
     if (const auto guesses = inherit_rules(table, definition); !guesses.empty())
@@ -64,6 +64,7 @@ void table_events::adopt(table_state& table, const table_definition& definition,
     table.is_altered = table.is_swapped = table.is_key_modified = false;
     table.relation = std::make_shared<const cdc::relation>(describe(table));
     const auto& options = task_.settings.events;
+    table.record_key = record_key(*table.relation, options);
     note_hidden_columns(table, options.columns);
     check_field_names(table, *table.relation);
     const auto& schema = task_.writer->schema_of(*table.relation);
@@ -72,10 +73,7 @@ void table_events::adopt(table_state& table, const table_definition& definition,
     note_route(table, *table.relation);
     follow_left_topic(table);
     task_.tables.note_change(table);
-    // follow_change() has compared only the values of the table's own key.
-    const bool has_other_form =
-        !former_key.empty() && former_key != table.key_digest &&
-        (had_chosen_key || has_chosen_key(*table.relation) || task_.settings.keys_have_schema);
+    const bool has_other_form = !former_key.empty() && former_key != table.key_digest;
     if (table.has_records && (has_other_form || has_other_values))
         repair(table, row_effect::replaces_rows, "has another record key");
     if (options.format != cdc::event_format::exact) return;

@@ -22,7 +22,7 @@ class table_events {
         if (!table.has_records) note_first_record(table);
         if (after.empty()) return;
         if (!table.required_dates.empty()) check_dates(table, after);
-        for (const auto index : table.definition->key) {
+        for (const auto index : table.record_key) {
             if (after[index].data == "0" && !std::exchange(table.has_zero_key, true))
                 task_.tables.note_change(table);
         }

@@ -22,6 +22,7 @@ struct pending_read {
     std::string condition = {};           // of a request, as it was written
     std::vector<std::string> after = {};  // the last delivered key, as SQL
     bool truncates = false;               // a truncate event is due before it
+    bool skips_backlog = false;           // its table was added, so it replaces the earlier changes
 
     // Whether `weir snapshot` and the console show it.
     bool is_listed() const { return kind != read_kind::definition && kind != read_kind::initial; }
@@ -65,6 +66,7 @@ struct table_state {
 
     // The others are not stored.
     std::shared_ptr<const cdc::relation> relation = {};  // of `definition`; null after DDL
+    std::vector<std::uint16_t> record_key = {};          // of that relation
     std::uint64_t epoch = 0;  // grows when a running read must begin again
     std::string written_definition = {};
     std::vector<std::size_t> required_dates = {};  // columns whose NOT NULL the definition has
