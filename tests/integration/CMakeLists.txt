@@ -46,7 +46,8 @@ weir_integration_tests(postgres
 weir_integration_tests("postgres;full_only" postgres_edits mask_edits)
 weir_integration_tests(mysql mysql_golden mysql_types mysql_copy mysql_faults mysql_verify)
 weir_integration_tests("mysql;herder;full_only" mysql_import mysql_readers)
-weir_integration_tests("mysql;full_only" mysql_edits mysql_masks mysql_repairs mysql_backlog)
+weir_integration_tests("mysql;full_only" mysql_edits mysql_masks mysql_repairs mysql_backlog
+  mysql_text)
 set_tests_properties(mysql_repairs_test mysql_copy_test mysql_faults_test mysql_verify_test
   mysql_edits_test mysql_masks_test mysql_import_test mysql_types_test mysql_backlog_test
   PROPERTIES TIMEOUT 1800)  # four servers

@@ -239,6 +239,23 @@ def keys_that_are_clipped_or_renumbered_leave_no_row(shop):
 
 
 @scenario
+def a_primary_key_that_is_gone_again_has_replaced_nulls(shop):
+    shop.source("create table items(id int primary key, n int); insert into items values (1, null)")
+    after_backlog(shop, """set sql_mode = '';
+        alter table items drop primary key, add primary key(id, n);
+        alter table items drop primary key, add primary key(id)""", "items")
+
+
+@scenario
+@only_on("mariadb")
+def a_sequence_replaces_a_table(shop):
+    shop.source(ITEMS)
+    after_backlog(shop, """create or replace sequence items; drop sequence items;
+        create table if not exists items(id int primary key, n int, s varchar(20));
+        insert into items(id) values (7)""", "items")
+
+
+@scenario
 def a_key_with_other_bytes_follows_a_truncate(shop):
     """With `exact`, a BIGINT is a number in JSON, and a BIGINT UNSIGNED is a string."""
     shop.source("""create table a(id int unsigned primary key); create table b like a;

@@ -646,11 +646,12 @@ def spaces_that_a_short_column_cuts_off_are_a_problem(shop):
 @scenario
 @only_on("mariadb")
 def a_char_key_without_padding_is_read_whole(shop):
-    shop.source("""create table items(id char(9) collate utf8mb4_nopad_bin primary key);
-        insert into items values ('a'), ('a\\t'), ('b'), ('b\\n'), ('b c')""")
-    shop.capture = {"snapshot.chunk_rows": 1}
+    shop.source(f"""create table items(id char(9) collate utf8mb4_nopad_bin primary key);
+        insert into items select concat(1000 + g) from {numbers(150)};
+        insert into items values ('1100\\t')""")
+    shop.capture = {"snapshot.chunk_rows": 100}
     shop.start_copy("items")
-    assert len(shop.events("items")) == 5
+    assert len(shop.events("items")) == 151
 
 
 @scenario

@@ -78,8 +78,9 @@ bool row_cursor::open(const rows_event& rows, const row_layout& layout) {
 
 bool row_cursor::next() {
     memory_.clear();
-    has_ambiguous_key_ = false;
+    flaws_.has_ambiguous_key = false;
     if (event_.op != cdc::operation::create) read_image(before_, false);
+    if (!flaws_.lossy_columns.empty()) flaws_.lossy_columns.clear();
     if (event_.op != cdc::operation::remove) read_image(after_, event_.has_json_changes);
     return !from_.has_failed();
 }
@@ -162,9 +163,11 @@ std::string_view row_cursor::read_string(std::size_t index) {
         bytes = bytes.front() == 0 ? bytes.substr(1) : memory_.copy(plain);
     }
     if (const auto* letters = layout_->charsets[index]) {
-        const auto converted = letters->to_utf8(bytes, memory_);
+        bool is_lossy = false;
+        const auto converted = letters->to_utf8(bytes, memory_, &is_lossy);
+        if (is_lossy) flaws_.lossy_columns.insert(index);
         if (converted.data() != bytes.data() && std::ranges::count(layout_->record_key, index) > 0)
-            has_ambiguous_key_ |= letters->is_ambiguous(bytes);
+            flaws_.has_ambiguous_key |= letters->is_ambiguous(bytes);
         return converted;
     }
     // The binlog omits the zeros at the end of BINARY(n).
@@ -189,6 +192,9 @@ std::string_view row_cursor::read_labels(std::size_t index) {
     auto number = from_.little(stored.size);
     if (stored.type == storage_type::enumeration) {
         if (number > labels.size()) from_.fail();
+        // An invalid value has the number 0, and the same text as an empty label.
+        if (number == 0 && std::ranges::count(layout_->record_key, index) > 0)
+            flaws_.has_ambiguous_key |= std::ranges::count(labels, "") > 0;
         return number == 0 || number > labels.size() ? std::string_view("") : labels[number - 1];
     }
     std::string out;

@@ -6,6 +6,7 @@
 #include "connectors/mysql/binlog/event.hpp"
 #include "connectors/mysql/binlog/table_map.hpp"
 #include "connectors/mysql/model/bytes.hpp"
+#include "connectors/mysql/model/row_flaws.hpp"
 
 namespace weir::connectors::mysql {
 
@@ -44,8 +45,8 @@ class row_cursor {
     // Empty if the operation has no such image.
     std::span<const cdc::cell> before() const { return before_; }
     std::span<const cdc::cell> after() const { return after_; }
-    // Another row may have the same key in UTF-8.
-    bool has_ambiguous_key() const { return has_ambiguous_key_; }
+    // Its lossy columns are those of after().
+    const row_flaws& flaws() const { return flaws_; }
 
   private:
     void read_image(std::vector<cdc::cell>& into, bool may_have_changes);
@@ -61,7 +62,7 @@ class row_cursor {
     arena memory_;
     std::vector<cdc::cell> before_;
     std::vector<cdc::cell> after_;
-    bool has_ambiguous_key_ = false;
+    row_flaws flaws_;
     std::vector<std::string_view> documents_;  // by column: the binary JSON that was read last
 };
 

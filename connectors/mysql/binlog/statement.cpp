@@ -52,6 +52,9 @@ void read_modified_column(token_reader& tokens, statement& into) {
 }
 
 void read_add(token_reader& tokens, statement& into) {
+    // These make columns NOT NULL, which replaces their nulls unless the mode is strict.
+    if (tokens.is("period") || has_ahead(tokens, "primary"))
+        raise_effect(into, row_effect::changes_values);
     if (tokens.is("index key unique fulltext spatial constraint foreign check partition primary")) {
         into.may_drop_rows |= tokens.find("unique primary foreign check ,") && !tokens.is(",");
         return;
@@ -187,6 +190,10 @@ void read_create(token_reader& tokens, statement& into) {
         into.is = verb::drop_database;
         into.name = tokens.take().text;
         return;
+    }
+    if (replaces && tokens.accept("sequence")) {
+        into.is = verb::drop;
+        return add_table(tokens, into);
     }
     into.may_drop_rows = tokens.accept("unique");
     if (tokens.is("index")) return read_index_table(tokens, into);

@@ -285,7 +285,7 @@ void backfill::write_rows() {
     const bool is_exact = task.settings.events.format == cdc::event_format::exact;
     auto place = task.place();
     place.is_partial = !read.condition.empty();
-    if (chunk_->has_ambiguous_key) with_.events.note_ambiguous_key(table);
+    with_.events.note_flaws(table, chunk_->flaws);
     const auto first = next_row_;
     for (; next_row_ < count && (next_row_ == first || !task.is_batch_full()); ++next_row_) {
         const auto row = std::span(chunk_->cells).subspan(next_row_ * width, width);

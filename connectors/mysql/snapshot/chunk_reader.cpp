@@ -195,9 +195,9 @@ bool chunk_reader::add_row(const row_query& query, std::span<const std::string_v
     const auto width = query.definition().columns.size();
     into.cells.resize(into.cells.size() + width);
     // The window compares the table's own key.
-    into.has_ambiguous_key |=
+    into.flaws.has_ambiguous_key |=
         query.is_ambiguous(row, query.definition().key) || query.is_ambiguous(row, chosen_key_);
-    return query.read_cells(row, std::span(into.cells).last(width), into.memory);
+    return query.read_cells(row, std::span(into.cells).last(width), into.memory, into.flaws);
 }
 
 result<> chunk_reader::read_keyed(const read_job& job, const row_query& query) {

@@ -32,7 +32,7 @@ struct chunk {
     std::vector<cdc::cell> cells = {};  // row after row
     arena memory = {};
     std::vector<std::string> last_key = {};
-    bool has_ambiguous_key = false;
+    row_flaws flaws = {};
     bool ends_table = false;
     bool ends_snapshot = false;  // no later table of the snapshot has rows
     std::optional<error> failure = {};

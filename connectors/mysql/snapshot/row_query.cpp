@@ -133,14 +133,16 @@ std::string row_query::sql(const std::vector<std::string>& after, const std::str
 }
 
 std::optional<std::string_view> row_query::cell_text(std::size_t index, std::string_view raw,
-                                                     arena& memory) const {
+                                                     arena& memory, row_flaws& flaws) const {
     using enum column_kind;
     const auto& column = table_.definition.columns[index];
     switch (column.kind) {
         case text:
         case enumeration:
         case set: {
-            const auto converted = charsets_[index]->to_utf8(raw, memory);
+            bool is_lossy = false;
+            const auto converted = charsets_[index]->to_utf8(raw, memory, &is_lossy);
+            if (is_lossy) flaws.lossy_columns.insert(index);
             return converted.data() == raw.data() ? memory.copy(raw) : converted;
         }
         case integer:
@@ -171,11 +173,11 @@ std::optional<std::string_view> row_query::cell_text(std::size_t index, std::str
 }
 
 bool row_query::read_cells(std::span<const std::string_view> row, std::span<cdc::cell> into,
-                           arena& memory) const {
+                           arena& memory, row_flaws& flaws) const {
     for (std::size_t index = 0; index < into.size(); ++index) {
         into[index] = {};
         if (row[index].data() == nullptr) continue;
-        const auto text = cell_text(index, row[index], memory);
+        const auto text = cell_text(index, row[index], memory, flaws);
         if (!text) return false;
         into[index] = {cdc::cell::kind::text, *text};
     }
@@ -185,7 +187,13 @@ bool row_query::read_cells(std::span<const std::string_view> row, std::span<cdc:
 bool row_query::is_ambiguous(std::span<const std::string_view> row,
                              std::span<const std::uint16_t> columns) const {
     return std::ranges::any_of(columns, [&](std::size_t index) {
-        return charsets_[index] != nullptr && charsets_[index]->is_ambiguous(row[index]);
+        if (charsets_[index] == nullptr) return false;
+        if (!row[index].empty()) return charsets_[index]->is_ambiguous(row[index]);
+        // An invalid ENUM has the number 0, and the same text as an empty label.
+        const auto& key = table_.definition.key;
+        const auto part = static_cast<std::size_t>(std::ranges::find(key, index) - key.begin());
+        return std::ranges::count(table_.definition.columns[index].labels, "") > 0 &&
+               (part == key.size() || row[key_places_[part]] == "0");
     });
 }
 

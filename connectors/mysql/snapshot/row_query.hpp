@@ -4,6 +4,7 @@
 
 #include <span>
 
+#include "connectors/mysql/model/row_flaws.hpp"
 #include "connectors/mysql/server/catalog.hpp"
 #include "connectors/mysql/values/charset.hpp"
 
@@ -22,8 +23,8 @@ class row_query {
                     std::uint64_t limit) const;
     // Takes a row of that query. False if a value has an unexpected form.
     [[nodiscard]] bool read_cells(std::span<const std::string_view> row, std::span<cdc::cell> into,
-                                  arena& memory) const;
-    // Whether another row may have the same UTF-8 text in these columns.
+                                  arena& memory, row_flaws& flaws) const;
+    // Whether another row may have the same cells in these columns.
     bool is_ambiguous(std::span<const std::string_view> row,
                       std::span<const std::uint16_t> columns) const;
     // The row's key as SQL literals, and then its order. In another order, a read starts over.
@@ -31,7 +32,7 @@ class row_query {
 
   private:
     std::optional<std::string_view> cell_text(std::size_t index, std::string_view text,
-                                              arena& memory) const;
+                                              arena& memory, row_flaws& flaws) const;
     std::string after_sql(const std::vector<std::string>& after) const;
 
     described_table table_;

@@ -276,7 +276,7 @@ void change_writer::write_row() {
     };
     if (with_.reads.skips_changes(table, author_)) return note();
     with_.events.before_row(table, rows_.after());
-    if (rows_.has_ambiguous_key()) with_.events.note_ambiguous_key(table);
+    if (rows_.flaws().is_any()) with_.events.note_flaws(table, rows_.flaws());
     if (!std::exchange(table.has_changes, true)) with_.task.tables.note_change(table);
     const bool is_written = write_change(
         {.op = event_.op,

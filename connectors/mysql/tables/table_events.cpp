@@ -162,6 +162,20 @@ void table_events::check_dates(table_state& table, std::span<const cdc::cell> af
         false);
 }
 
+// Without `exact`, a zero date becomes 1970-01-01.
+void table_events::check_key_date(table_state& table, std::string_view date) {
+    const bool is_epoch = date == "1970-01-01" || date == "1970-01-01 00:00:00";
+    if (!is_epoch && date != zero_date) return;
+    if (task_.settings.events.format == cdc::event_format::exact) return;
+    if (std::exchange(is_epoch ? table.has_epoch_key : table.has_zero_date_key, true)) return;
+    task_.tables.note_change(table);
+    if (table.has_epoch_key && table.has_zero_date_key)
+        note_difference(table,
+                        "has both 0000-00-00 and 1970-01-01 in its keys, so two rows may have one "
+                        "record key; correct the dates, or set format = \"exact\"",
+                        true);
+}
+
 void table_events::write_definition(table_state& table, const std::string& json,
                                     bool begins_snapshot) {
     auto place = task_.place();
@@ -196,6 +210,7 @@ void table_events::truncate(table_state& table) {
     table.skipped = 0;
     table.was_truncated |= table.has_records;
     table.has_records = table.has_changes = table.has_extra_rows = false;
+    table.has_zero_date_key = table.has_epoch_key = false;
     table.difference.clear();
     task_.tables.note_status(table);
 }
@@ -317,11 +332,25 @@ void table_events::note_activity(table_state& table, const cdc::table_activity& 
     task_.tables.note_change(table);
 }
 
-void table_events::note_ambiguous_key(table_state& table) {
-    note_difference(table,
-                    "has a key whose text does not convert to Unicode without loss, so two rows "
-                    "may have one record key; correct the key, or convert its column to VARBINARY",
-                    true);
+void table_events::note_flaws(table_state& table, const row_flaws& flaws) {
+    if (flaws.has_ambiguous_key)
+        note_difference(table,
+                        "has a key with an invalid ENUM value, or whose text does not convert to "
+                        "Unicode without loss, so two rows may have one record key; correct the "
+                        "key, or convert its column to VARBINARY",
+                        true);
+    const auto& rules = task_.settings.events.columns;
+    for (const auto index : flaws.lossy_columns) {
+        const auto& column = table.relation->columns[index];
+        const auto* change = rules.change_of(*table.relation, column);
+        const bool is_masked = change != nullptr && change->is == cdc::column_change::kind::mask;
+        if (is_masked || !rules.captures(*table.relation, column)) continue;
+        note_difference(table,
+                        "has characters in column " + column.name +
+                            " that Unicode lacks, so its records have ? or U+FFFD instead; correct "
+                            "the text, or convert the column to VARBINARY",
+                        false);
+    }
 }
 
 void table_events::follow_filter(table_state& table) {

@@ -4,6 +4,7 @@
 
 #include "connect/cdc/options/key_steps.hpp"
 #include "connectors/mysql/binlog/statement.hpp"
+#include "connectors/mysql/model/row_flaws.hpp"
 #include "connectors/mysql/source/task_state.hpp"
 #include "connectors/mysql/tables/read_history.hpp"
 
@@ -25,6 +26,9 @@ class table_events {
         for (const auto index : table.record_key) {
             if (after[index].data == "0" && !std::exchange(table.has_zero_key, true))
                 task_.tables.note_change(table);
+            const auto kind = table.definition->columns[index].kind;
+            if (kind == column_kind::date || kind == column_kind::datetime)
+                check_key_date(table, after[index].data);
         }
     }
     // The relation of the stored definition, with the table's aliases.
@@ -51,7 +55,8 @@ class table_events {
     void note_skipped_rows(table_state& table);
     // A read without a condition delivers its first chunk.
     void note_whole_read(table_state& table);
-    void note_ambiguous_key(table_state& table);
+    // For rows of the adopted definition.
+    void note_flaws(table_state& table, const row_flaws& flaws);
     void truncate(table_state& table);
     // After a truncate event: whether it is certain to pass the steps. If not, that is a problem.
     bool check_truncate(table_state& table);
@@ -68,6 +73,7 @@ class table_events {
     void follow_filter(table_state& table);
     void note_first_record(table_state& table);
     void check_dates(table_state& table, std::span<const cdc::cell> after);
+    void check_key_date(table_state& table, std::string_view date);
     bool has_chosen_key(const cdc::relation& table) const;
     void follow_change(table_state& table, const table_definition& next);
     void write_definition(table_state& table, const std::string& json, bool begins_snapshot);

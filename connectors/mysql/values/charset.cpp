@@ -9,8 +9,10 @@ namespace weir::connectors::mysql {
 namespace {
 
 constexpr std::uint32_t ambiguous_bit = 1U << 31U;
-constexpr std::uint32_t unknown_character = std::uint32_t{'?'} | ambiguous_bit;
-constexpr std::uint32_t replacement_character = 0xfffdU | ambiguous_bit;
+constexpr std::uint32_t lost_bit = 1U << 30U;
+constexpr std::uint32_t substitute_bits = ambiguous_bit | lost_bit;
+constexpr std::uint32_t unknown_character = std::uint32_t{'?'} | substitute_bits;
+constexpr std::uint32_t replacement_character = 0xfffdU | substitute_bits;
 constexpr std::uint32_t code_point_max = 0x10ffff;
 
 // GB 18030 counts the characters from U+10000 in four bytes, beginning at 90 30 81 30.
@@ -39,7 +41,9 @@ void charset::add(std::string_view bytes, std::uint32_t code_point, bool is_reve
     // An ASCII byte counts as reversible, although the server converts the backslash back to a
     // two-byte character in Shift JIS.
     const bool is_unique = code_point < 0x80 && keeps_ascii_ ? code_point == first : is_reversible;
-    const auto entry = is_unique ? code_point : code_point | ambiguous_bit;
+    const bool is_substitute = code_point == '?' || code_point == 0xfffd;
+    auto entry = code_point;
+    if (!is_unique) entry |= is_substitute ? substitute_bits : ambiguous_bit;
     if (bytes.size() == 1) {
         singles_[first] = entry;
         keeps_ascii_ &= first >= 0x80 || code_point == first;
@@ -93,17 +97,23 @@ bool charset::is_ambiguous(std::string_view text) const {
     return false;
 }
 
-std::string_view charset::to_utf8(std::string_view text, arena& memory) const {
+std::string_view charset::to_utf8(std::string_view text, arena& memory, bool* is_lossy) const {
     // MySQL's utf8 accepts surrogates.
-    if (form_ == form::utf8)
-        return base::is_utf8(text) ? text : memory.copy(base::to_valid_utf8(text));
+    if (form_ == form::utf8) {
+        if (base::is_utf8(text)) return text;
+        if (is_lossy != nullptr) *is_lossy = true;
+        return memory.copy(base::to_valid_utf8(text));
+    }
     if (text.empty() ||
         (form_ == form::table && keeps_ascii_ && base::ascii_size(text) == text.size()))
         return text;
     char* const begin = memory.take_text(text.size() * 4);
     char* end = begin;
-    while (!text.empty())
-        end = base::write_utf8(take(text) & ~ambiguous_bit, end);
+    while (!text.empty()) {
+        const auto code = take(text);
+        if ((code & lost_bit) != 0 && is_lossy != nullptr) *is_lossy = true;
+        end = base::write_utf8(code & ~substitute_bits, end);
+    }
     memory.shrink(end);
     return {begin, end};
 }

@@ -27,15 +27,17 @@ class charset {
     // its code point back to these bytes.
     void add(std::string_view bytes, std::uint32_t code_point, bool is_reversible);
 
-    // The result views `text` or `memory`. As in the server, an unknown character becomes "?".
-    std::string_view to_utf8(std::string_view text, arena& memory) const;
+    // The result views `text` or `memory`. As in the server, an unknown character becomes "?",
+    // and a surrogate U+FFFD; either sets `is_lossy`.
+    std::string_view to_utf8(std::string_view text, arena& memory, bool* is_lossy = nullptr) const;
     // Whether another text may be the same in UTF-8.
     bool is_ambiguous(std::string_view text) const;
 
   private:
     enum class form : std::uint8_t { utf8, utf16_big, utf16_little, utf32, table };
 
-    // These return a code point, with a further bit if other bytes have it too.
+    // These return a code point, with further bits if other bytes have it too, or it is a
+    // substitute.
     std::uint32_t take(std::string_view& text) const;
     std::uint32_t take_unicode(std::string_view& text) const;
     std::uint32_t take_from_table(std::string_view& text) const;

@@ -1,6 +1,7 @@
 // The source's open_tables(): gives tables and rows to the verify() of a sink. Blocks.
 #include <algorithm>
 
+#include "base/text/ascii.hpp"
 #include "connect/sdk/host_settings.hpp"
 #include "connectors/mysql/server/charset_catalog.hpp"
 #include "connectors/mysql/server/server_facts.hpp"
@@ -55,7 +56,11 @@ class provided_tables final : public sdk::table_provider {
         bool is_valid = true;
         const auto pass_row = [&](std::span<const std::string_view> row) {
             memory.clear();
-            is_valid = is_valid && query.read_cells(row, cells, memory);
+            row_flaws flaws;
+            is_valid = is_valid && query.read_cells(row, cells, memory, flaws);
+            // The copy has substitutes for these characters, which must count as a difference.
+            for (const auto index : flaws.lossy_columns)
+                cells[index].data = memory.copy("\\x" + base::to_hex(row[index]));
             for (std::size_t index = 0; is_valid && index < rules.size(); ++index)
                 texts[index] = sdk::text(rules[index].shown(cells[rules[index].column]));
             if (is_valid) visit(texts, 0);
