@@ -91,6 +91,7 @@ enum class caveat : char {
     equality = 'e',
     money = 'm',
     other_type = 't',
+    bit_string = 'b',  // likewise, but its text is known to be binary digits
     interval_length = 'i',
     rounded = 'r',
     milliseconds = 's',

@@ -11,6 +11,9 @@
 
 namespace weir::transforms::sql {
 
+// The name under which scope::note_call() sees a written cast of a text to a number.
+inline constexpr std::string_view cast_to_number = "(cast to number)";
+
 class binder;
 struct syntax_node;
 
@@ -44,6 +47,8 @@ class scope {
     virtual bool declares(std::string_view) const { return false; }
     // Sees the arguments of each function, operator and sort before they are converted.
     virtual void note_call(std::string_view, std::span<const expression>) {}
+    // Whether it is a column whose text is a bit string.
+    virtual bool is_bit_string(const expression&) const { return false; }
     // Sees each quoted literal once it has its type.
     virtual void complete_constant(expression&) {}
 

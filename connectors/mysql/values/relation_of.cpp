@@ -219,7 +219,8 @@ cdc::relation relation_of(const table_name& name, const table_definition& defini
         auto& made = out.columns.emplace_back(each.name, type.id, type.modifier);
         made.in_identity = true;
         made.not_null = !each.is_nullable;
-        if (has_day(each.kind) || (!is_exact && has_own_form(each)))
+        const bool is_bit_string = each.kind == column_kind::bit && each.size > 1;
+        if (has_day(each.kind) || is_bit_string || (!is_exact && has_own_form(each)))
             made.native_type = static_cast<char>(each.kind);
         if (is_exact) continue;
         made.native_labels = base::join(
@@ -250,6 +251,12 @@ cdc::codec codec_of_native(const cdc::column& column, const cdc::codec_tools& wi
         return out;
     };
     if (with.options.format == cdc::event_format::exact) {
+        const std::string bits(1, static_cast<char>(connect::data::caveat::bit_string));
+        if (kind == bit)
+            return {.is = cdc::form::verbatim,
+                    .schema = with.book.add(
+                        {.optional = true,
+                         .parameters = {{std::string(connect::data::caveat_hint), bits}}})};
         auto out = make_exact_codec({column.type, column.modifier}, with.types, with.book);
         out.convert = convert_day;
         return out;

@@ -128,8 +128,17 @@ result<expression> binder::convert(expression of, const written_type& into, bool
         return constant_expression({type_id::int4}, into.at, integer_datum(value));
     };
     const bool has_modifiers = !into.modifiers.empty();
+    const bool parses_number = from == text_type && category_of(*to) == type_category::number;
+    const bool reads_bits = parses_number && names_.is_bit_string(of);
+    if (parses_number) names_.note_call(cast_to_number, {&of, 1});
     result<expression> out = std::move(of);
-    if (from.is_dynamic() && *to == type{type_id::jsonb}) {
+    if (reads_bits) {
+        if (to->id != type_id::int4 && to->id != type_id::int8)
+            return refuse(at, fmt::format("cannot cast type bit to {}; cast it to bigint first",
+                                          name_of(*to)));
+        out = bind_call_of(to->id == type_id::int4 ? "(bits to integer)" : "(bits to bigint)", at,
+                           list_of(std::move(*out)));
+    } else if (from.is_dynamic() && *to == type{type_id::jsonb}) {
         out = folded(cast_to(std::move(*out), *to, functions_named("(document)").front().run));
     } else if (has_modifiers && is_input && *to == text_type) {
         out = bind_call_of("(fitting text)", at,

@@ -118,6 +118,7 @@ class from_scope final : public scope {
                                                             binder& with) override;
     bool declares(std::string_view name) const override;
     void note_call(std::string_view name, std::span<const expression> arguments) override;
+    bool is_bit_string(const expression& of) const override { return state.row.is_bit_string(of); }
     void complete_constant(expression& of) override { state.row.complete_constant(of); }
 
     result<void> add_table(from_table table, int at);

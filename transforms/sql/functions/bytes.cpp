@@ -210,6 +210,20 @@ bool to_hex(call_context& in, const datum* of, datum& result) {
     return give_text(in, {text, std::to_chars(text, std::end(text), value, 16).ptr}, result);
 }
 
+// As in Postgres, the highest bit of the integer is its sign.
+template <class Integer>
+bool integer_of_bits(call_context& in, const datum* of, datum& result) {
+    const auto bits = of[0].text();
+    if (bits.size() > 8 * sizeof(Integer))
+        return in.fail(sizeof(Integer) == 4 ? "integer out of range" : "bigint out of range");
+    std::make_unsigned_t<Integer> value = 0;
+    const auto* end = bits.data() + bits.size();
+    if (std::from_chars(bits.data(), end, value, 2).ptr != end)
+        return in.fail("\"" + std::string(bits) + "\" is not a bit string");
+    result = integer_datum(static_cast<Integer>(value));
+    return true;
+}
+
 // convert_to and convert_from. Text is UTF-8 already, so both only validate.
 bool convert(call_context& in, const datum* of, datum& result) {
     const auto name = of[1].text();
@@ -325,6 +339,10 @@ std::span<const function> bytes_functions() {
         make_function("convert_from", {is, text_type}, text_type, convert),
         make_function("encode", {is, text_type}, text_type, encode),
         make_function("decode", {text_type, text_type}, is, decode),
+        make_function("(bits to integer)", {text_type}, {type_id::int4},
+                      integer_of_bits<std::int32_t>),
+        make_function("(bits to bigint)", {text_type}, {type_id::int8},
+                      integer_of_bits<std::int64_t>),
         make_function("to_hex", {{type_id::int4}}, text_type, to_hex<std::int32_t>),
         make_function("to_hex", {{type_id::int8}}, text_type, to_hex<std::int64_t>),
         make_function("md5", {text_type}, text_type, md5),

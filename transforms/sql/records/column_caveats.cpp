@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "transforms/sql/scope.hpp"
+
 namespace weir::transforms::sql {
 namespace {
 
@@ -13,6 +15,7 @@ bool is_one_of(std::string_view name, std::initializer_list<std::string_view> na
 
 std::string_view difference_in(connect::data::caveat of, std::string_view operation) {
     using connect::data::caveat;
+    if (operation == cast_to_number && of != caveat::other_type) return {};
     const bool orders = is_one_of(
         operation, {"<", "<=", ">", ">=", "(greatest)", "(least)", "min", "max", "ORDER BY"});
     const bool compares = orders || operation == "=" || operation == "<>";
@@ -30,7 +33,11 @@ std::string_view difference_in(connect::data::caveat of, std::string_view operat
             return "is money in Postgres and numeric here, so results are not rounded to cents; "
                    "cast it to numeric to accept that";
         case caveat::other_type:
+        case caveat::bit_string:
             if (only_passes) return {};
+            if (operation == cast_to_number)
+                return "is cast from its text in the record; if it is a bit string, its digits "
+                       "count as decimal, and not as binary as in Postgres";
             return "has a type that only Postgres knows, so operators and functions see its "
                    "encoding in the record; cast it, for example to text, to accept that";
         case caveat::interval_length:

@@ -184,6 +184,12 @@ void record_row::expect_member(member_read read) {
     if (of.from != origin::headers) of.members.add(std::move(read.path), read.at);
 }
 
+bool record_row::is_bit_string(const expression& of) const {
+    return of.type.caveat_column != 0 &&
+           shape_.schema->columns[of.type.caveat_column - 1U].type.differs ==
+               connect::data::caveat::bit_string;
+}
+
 void record_row::complete_constant(expression& of) {
     if (of.type != type{type_id::label} || of.type.caveat_column == 0 || of.constant.is_null)
         return;
