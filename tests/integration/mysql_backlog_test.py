@@ -1,11 +1,13 @@
 """Goal: the source follows keys, cascades and swaps by the statements in a backlog, although the
 catalog no longer shows them. Method: stop Weir, migrate, and compare the copy with the server."""
 import json
+import threading
 
-from mysql_pipeline import FAMILY, ITEMS, main, mysql_only, only_on
+from mysql_pipeline import FAMILY, GATE, ITEMS, main, mysql_only, only_on
 from mysql_server import PASSWORD
+from node import wait_for
 from reading import read_to_end
-from sync_pair import scenario
+from sync_pair import SECONDS, scenario
 
 SWAP = """insert ignore into _items_gho select * from items;
     rename table items to _items_del, _items_gho to items; drop table _items_del"""
@@ -291,27 +293,128 @@ def bytes_that_become_a_uuid_later_are_still_bytes(shop):
     shop.expect("select u::text from shop.items", *shop.source("select u from items"))
 
 
+def set_gtid_modes(shop, *modes):
+    for each in modes:
+        shop.source(f"set global gtid_mode = {each}")
+
+
+def without_gtids(shop, statement):
+    shop.settle()
+    shop.weir.stop()
+    set_gtid_modes(shop, "ON_PERMISSIVE", "OFF_PERMISSIVE", "OFF")
+    shop.source(statement)
+    set_gtid_modes(shop, "OFF_PERMISSIVE", "ON_PERMISSIVE", "ON")
+
+
 @scenario
 @mysql_only
 def transactions_without_gtids_are_a_gap(shop):
-    def set_modes(*modes):
-        for each in modes:
-            shop.source(f"set global gtid_mode = {each}")
-
     shop.use_own_server()
     shop.source(ITEMS)
     shop.start_copy("items")
     for change in "do 1", "delete from items where id = 1":
-        shop.settle()
-        shop.weir.stop()
-        set_modes("ON_PERMISSIVE", "OFF_PERMISSIVE", "OFF")
-        shop.source(change)
-        set_modes("OFF_PERMISSIVE", "ON_PERMISSIVE", "ON")
+        without_gtids(shop, change)
         shop.run()
     shop.stops("gtid_mode was not ON", "on_gap")
     shop.capture["on_gap"] = "resnapshot"
     shop.restart()
     shop.equal("items")
+    without_gtids(shop, "create database other")
+    shop.source("insert into items(id) values (7)")
+    shop.capture["on_gap"] = "accept"
+    shop.run()
+    shop.equal("items")
+    del shop.capture["on_gap"]
+    shop.restart()
+    shop.apply("items", "insert into items(id) values (8)")
+
+
+@scenario
+@mysql_only
+def a_gap_without_gtids_outlasts_a_restart(shop):
+    shop.use_own_server()
+    shop.source(ITEMS)
+    shop.start_copy("items")
+    set_gtid_modes(shop, "ON_PERMISSIVE", "OFF_PERMISSIVE")
+    newest = shop.source("show binary logs")[-1][0]
+    shop.until(lambda: last_position(shop, "binlog")["reached"]["file"] == newest,
+               "the position is in the file without GTIDs")
+    shop.may_fail.add("shop")
+    shop.source("delete from items where id = 1")
+    shop.stops("on_gap")
+    set_gtid_modes(shop, "ON_PERMISSIVE", "ON")
+    shop.restart()
+    shop.stops("gtid_mode was not ON")
+
+
+@scenario
+@mysql_only
+def an_added_table_gets_a_commit_that_is_under_way(shop):
+    shop.use_own_server()
+    shop.source(ITEMS)
+    shop.capture = {"tables": ["marks"]}
+    shop.start_copy()
+    shop.settle()
+    shop.weir.stop()
+    shop.source("""install plugin rpl_semi_sync_source soname 'semisync_source.so';
+        set global rpl_semi_sync_source_timeout = 3600000, rpl_semi_sync_source_enabled = 1""")
+    writer = threading.Thread(target=shop.server.sql, args=("update items set n = 0", "shop"))
+    writer.start()
+    wait_for(lambda: shop.source("""select 1 from information_schema.processlist
+        where state like '%semi-sync%'"""), SECONDS, "the commit waits for a replica")
+    shop.capture["tables"].append("items")
+    shop.run()
+    shop.until(lambda: shop.weir.log().count("streaming from") == 2, "the source has connected")
+    shop.source("set global rpl_semi_sync_source_enabled = 0")
+    writer.join()
+    shop.equal("items")
+
+
+@scenario
+def an_added_table_gets_the_changes_after_the_edit(shop):
+    """The read of `early` keeps that of `items` waiting, which then leaves the changed row out."""
+    shop.source(ITEMS + """create table early(id int primary key); insert into early values (300);
+        do get_lock('gate', 60)""")
+    shop.capture = {"tables": ["marks"]}
+    shop.start_copy()
+    shop.capture = {"snapshot.filter": {"shop.early": GATE, "shop.items": "id >= 3"}}
+    shop.restart()
+    shop.settle()
+    shop.weir.stop()
+    shop.source("update items set n = 0 where id = 1; do release_lock('gate')")
+    shop.run()
+    shop.expect("select id from shop.items", 1, 3)
+
+
+@scenario
+@only_on("mariadb")
+def a_swap_to_json_may_drop_rows(shop):
+    shop.source("""create table items(id int primary key, s text);
+        insert into items values (1, '{}'), (2, '')""")
+    after_backlog(shop, """create table _items_gho like items;
+        alter table _items_gho modify s json;""" + SWAP, "items")
+
+
+@scenario
+def keys_that_lose_nulls_or_characters_leave_no_row(shop):
+    shop.source("""create table a(s text, primary key(s(9)));
+        insert into a values (repeat('a', 300));
+        create table b(id int primary key, n int unique); insert into b values (1, null)""")
+    shop.capture = {"message.key.columns": "shop.b:n"}
+    after_backlog(shop, """alter table b modify n int not null auto_increment; set sql_mode = '';
+        alter table a modify s tinytext not null""", "a", "b")
+
+
+@scenario
+@mysql_only
+def optimize_computes_a_column_in_another_time_zone(shop):
+    shop.source("""create table items(id int primary key, s text, at timestamp null,
+            day date as (date(at)) stored, fulltext(s));
+        insert into items(id, at) values (1, '2024-01-01 01:00:00')""")
+    shop.start_copy()
+    shop.expect("select day::text from shop.items", "2024-01-01")
+    shop.source("set time_zone = '-03:30'; optimize table marks, items")
+    shop.expect("select day::text from shop.items", "2023-12-31")
 
 
 main()

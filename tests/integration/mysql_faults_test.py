@@ -260,6 +260,20 @@ def a_switchover_reports_the_replicas_own_transactions(shop):
 
 
 @full_scenario
+def a_successor_with_a_filter_is_a_problem(shop):
+    primary, replica = start_pair(shop)
+    shop.settle()
+    replica.catch_up(primary)
+    replica.sql("stop replica;" + (
+        "set global replicate_ignore_db = 'mysql', replicate_ignore_table = 'shop.items'"
+        if replica.is_mariadb else """change replication filter replicate_ignore_db = (mysql),
+            replicate_ignore_table = (shop.items)"""))
+    primary.sql("set global read_only = 1")
+    replica.promote()
+    shop.reports("has set replicate_ignore_table;")
+
+
+@full_scenario
 def a_lagging_replica_is_awaited(shop):
     _, replica = start_pair(shop)
     with replica.connect("shop") as session:

@@ -1,15 +1,16 @@
 """Goal: a value or key that records cannot show is a problem, and names in any character set reach
 the right table. Method: store such values, and compare the copy and /health with the server."""
 import pymysql
-from mysql_pipeline import main, only_on
+from mysql_pipeline import GATE, main, only_on
 from pipeline_process import weir
-from sync_pair import scenario
+from sync_pair import EVOLVING, scenario
 
 
-def as_client(shop, charset, statement):
+def as_client(shop, charset, *statements):
     with pymysql.connect(host="127.0.0.1", port=shop.server.port, user="root", database="shop",
                          charset=charset, autocommit=True) as session, session.cursor() as cursor:
-        cursor.execute(statement)
+        for each in statements:
+            cursor.execute(each)
 
 
 @scenario
@@ -44,7 +45,7 @@ def a_zero_date_beside_the_epoch_in_a_key_is_a_problem(shop):
     shop.await_events("mixed", 1)
     shop.restart()
     shop.source("insert into mixed values (0)")
-    shop.reports("shop.mixed has both 0000-00-00 and 1970-01-01")
+    shop.reports("shop.mixed", "both 0000-00-00 and 1970-01-01")
     assert "shop.fine" not in shop.source_problems()
 
 
@@ -75,6 +76,74 @@ def the_servers_own_statements_are_in_utf8(shop):
     server.start()
     as_client(shop, "latin1", "insert into `thé` values (3)")
     shop.equal("thé")
+
+
+@scenario
+def a_table_like_a_temporary_one_has_its_name_in_utf8(shop):
+    shop.source("create table `café`(id int primary key); insert into `café` values (1)")
+    shop.capture = {"topic.naming.strategy": "io.debezium.schema.SchemaUnicodeTopicNamingStrategy"}
+    shop.start_copy("café")
+    as_client(shop, "latin1", "create temporary table model(id int primary key)",
+              "drop table `café`", "create table `café` like model")
+    shop.equal("café")
+
+
+@scenario
+def a_read_does_not_end_the_problem_of_a_later_change(shop):
+    shop.source("""create table items(id int primary key, e enum('a', x'4181') charset cp1250);
+        insert into items values (1, 1), (300, 1); do get_lock('gate', 60)""")
+    shop.capture = {"snapshot.filter": {"shop.items": GATE}}
+    shop.run()
+    shop.until(lambda: shop.source("""select 1 from information_schema.processlist
+        where user = 'weir' and state = 'User lock'"""), "the read waits")
+    shop.source("update items set e = 2 where id = 1")
+    shop.reports("column e that Unicode lacks")
+    shop.source("do release_lock('gate')")
+    shop.until(lambda: shop.ids("items", "r") == [300], "the read has ended")
+    shop.settle()
+    assert "Unicode lacks" in shop.source_problems()
+
+
+@scenario
+def keys_that_records_round_or_blur_are_a_problem(shop):
+    shop.source("""create table times(at datetime(6), n decimal(30, 9), primary key(at, n));
+        create table digits like times; create table fine like times;
+        create table labels(e set('', 'a') primary key); insert into labels values (1);
+        insert into times values ('2024-01-01 00:00:00.0001', 1);
+        insert into digits values ('2024-01-01', 9007199254740993);
+        insert into fine values ('2024-01-01 00:00:00.001', 12345678901234.5)""")
+    shop.capture = {"format": "debezium", "time.precision.mode": "connect",
+                    "decimal.handling.mode": "double"}
+    shop.run()
+    shop.reports("time.precision.mode", "decimal.handling.mode", "empty label")
+    assert "shop.fine" not in shop.source_problems()
+
+
+@scenario
+def sql_reads_a_bit_string_as_binary(shop):
+    shop.source("""create table items(id int primary key, b bit(8), wide bit(64));
+        insert into items values (1, 200, ~0), (2, 3, 2), (3, null, 1)""")
+    shop.add("sums", "id", """select id, sum(b::int & 15) b, max(wide::bigint) wide, max(b::text) s
+        from "shop.shop.items" group by id""")
+    shop.more = shop.sink("copy", {**EVOLVING, "from": ["sums"]})
+    shop.run()
+    shop.expect("select b, wide, s from sums", (8, -1, "11001000"), (3, 2, "00000011"),
+                (None, 1, None))
+    done = weir("sql", "--bootstrap", shop.weir.address, "-q",
+                'select b::numeric from "shop.shop.items"')
+    assert done.returncode != 0 and "cannot cast type bit to numeric" in done.stderr, done
+
+
+@scenario
+def a_new_column_with_a_former_ones_field_name_is_read(shop):
+    shop.source("create table items(id int primary key, `имя` text);"
+                "insert into items values (1, 'a')")
+    shop.capture = {"format": "debezium", "field.name.adjustment.mode": "avro"}
+    shop.more = shop.sink("copy", EVOLVING)
+    shop.run()
+    shop.expect("select id, ___ from items", (1, "a"))
+    shop.source("alter table items drop `имя`, add `код` text")
+    shop.expect("select id, ___ from items", (1, None))
 
 
 main()

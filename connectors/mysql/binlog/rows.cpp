@@ -186,6 +186,19 @@ std::string_view row_cursor::read_json(std::size_t index, bool is_change) {
     return text ? memory_.copy(*text) : "";
 }
 
+std::string_view row_cursor::take_label(std::size_t index, std::size_t label) {
+    const auto& text = layout_->definition.columns[index].labels[label];
+    const auto& stored = layout_->stored[index].labels;
+    const auto* letters = layout_->charsets[index];
+    // The last byte of U+FFFD is BD.
+    if (letters == nullptr || label >= stored.size() || text.find_first_of("?\xbd") == text.npos)
+        return text;
+    bool is_lossy = false;
+    (void)letters->to_utf8(stored[label], memory_, &is_lossy);
+    if (is_lossy) flaws_.lossy_columns.insert(index);
+    return text;
+}
+
 std::string_view row_cursor::read_labels(std::size_t index) {
     const auto& stored = layout_->stored[index];
     const auto& labels = layout_->definition.columns[index].labels;
@@ -195,11 +208,11 @@ std::string_view row_cursor::read_labels(std::size_t index) {
         // An invalid value has the number 0, and the same text as an empty label.
         if (number == 0 && std::ranges::count(layout_->record_key, index) > 0)
             flaws_.has_ambiguous_key |= std::ranges::count(labels, "") > 0;
-        return number == 0 || number > labels.size() ? std::string_view("") : labels[number - 1];
+        return number == 0 || number > labels.size() ? "" : take_label(index, number - 1);
     }
     std::string out;
     for (std::size_t bit = 0; bit < labels.size() && number != 0; ++bit, number >>= 1U) {
-        if ((number & 1U) != 0) out.append(out.empty() ? "" : ",").append(labels[bit]);
+        if ((number & 1U) != 0) out.append(out.empty() ? "" : ",").append(take_label(index, bit));
     }
     return memory_.copy(out);
 }

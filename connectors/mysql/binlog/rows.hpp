@@ -54,6 +54,7 @@ class row_cursor {
     std::string_view read_string(std::size_t index);
     std::string_view read_json(std::size_t index, bool is_change);
     std::string_view read_labels(std::size_t index);
+    std::string_view take_label(std::size_t index, std::size_t label);
 
     const row_layout* layout_ = nullptr;
     rows_event event_;

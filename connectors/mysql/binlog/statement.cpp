@@ -15,20 +15,6 @@ void raise_effect(statement& into, row_effect effect) {
     into.effect = std::max(into.effect, effect);
 }
 
-// Older rows have null in a new column, unless one of these words gives them a value.
-void read_added_column(token_reader& tokens, statement& into) {
-    for (const int level = tokens.depth();
-         !tokens.at_end() && (tokens.depth() > level || !tokens.is(","));) {
-        const bool is_default = tokens.is("default");
-        const bool has_value =
-            tokens.is("not as generated auto_increment serial primary key timestamp");
-        into.may_drop_rows |= tokens.is("unique key check");
-        tokens.take();
-        if (has_value || (is_default && !tokens.is("null")))
-            raise_effect(into, row_effect::changes_values);
-    }
-}
-
 // Takes the rest of the clause, and returns whether it has one of these words.
 bool clause_has(token_reader& tokens, std::string_view words) {
     bool out = false;
@@ -42,10 +28,28 @@ bool has_ahead(token_reader tokens, std::string_view words) {
     return clause_has(tokens, words);
 }
 
+// Older rows have null in a new column, unless one of these words gives them a value.
+void read_added_column(token_reader& tokens, statement& into) {
+    // MariaDB checks JSON by a constraint, which the empty text of older rows violates.
+    into.may_drop_rows |= has_ahead(tokens, "json") && has_ahead(tokens, "not default");
+    for (const int level = tokens.depth();
+         !tokens.at_end() && (tokens.depth() > level || !tokens.is(","));) {
+        const bool is_default = tokens.is("default");
+        const bool has_value =
+            tokens.is("not as generated auto_increment serial primary key timestamp");
+        into.may_drop_rows |= tokens.is("unique key check references");
+        tokens.take();
+        if (has_value || (is_default && !tokens.is("null")))
+            raise_effect(into, row_effect::changes_values);
+    }
+}
+
 void read_modified_column(token_reader& tokens, statement& into) {
     into.sets_only_integers &= tokens.is("tinyint smallint mediumint int integer bigint serial");
+    into.sets_text_type |= tokens.is("tinytext text mediumtext long");
     into.renumbers |= has_ahead(tokens, "auto_increment serial");
-    into.may_drop_rows |= has_ahead(tokens, "unique key serial check collate character charset");
+    into.may_drop_rows |=
+        has_ahead(tokens, "unique key serial check references json collate character charset");
     // The column may be part of the key.
     raise_effect(into,
                  clause_has(tokens, "as") ? row_effect::replaces_rows : row_effect::changes_values);
@@ -224,6 +228,13 @@ void read_drop_statement(token_reader& tokens, statement& into) {
         add_table(tokens, into);
 }
 
+void read_optimize(token_reader& tokens, statement& into) {
+    if (!tokens.accept("table tables")) return;
+    into.is = verb::optimize;
+    for (bool has_more = true; has_more; has_more = tokens.accept(","))
+        add_table(tokens, into);
+}
+
 void read_rename(token_reader& tokens, statement& into) {
     if (!tokens.accept("table tables")) return;
     into.is = verb::rename;
@@ -317,6 +328,8 @@ statement read_statement(token_reader tokens) {
         read_create(tokens, out);
     } else if (tokens.accept("drop")) {
         read_drop_statement(tokens, out);
+    } else if (tokens.accept("optimize")) {
+        read_optimize(tokens, out);
     } else if (tokens.accept("rename")) {
         read_rename(tokens, out);
     } else if (tokens.is("insert replace update delete load with")) {

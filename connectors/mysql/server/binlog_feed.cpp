@@ -74,10 +74,8 @@ result<std::uint32_t> read_file_time(session& server, const std::string& file) {
 }
 
 // While gtid_mode is ON, the server ends the stream with an error at such a transaction.
-result<> check_anonymous_transactions(session& server, const std::string& file,
-                                      const gtid_set& delivered) {
-    const auto asked = request_binlog(
-        server, {.from = {{}, file, first_event_offset}, .by_gtid = false, .waits = false});
+result<> check_anonymous_transactions(session& server, const binlog_point& from) {
+    const auto asked = request_binlog(server, {.from = from, .by_gtid = false, .waits = false});
     if (!asked) return asked;
     while (true) {
         const auto bytes = server.next_event();
@@ -89,7 +87,7 @@ result<> check_anonymous_transactions(session& server, const std::string& file,
         if (!next) return {};
         if (next->type != event_type::gtid && next->type != event_type::tagged_gtid) continue;
         const auto first = read_gtid(*next);
-        if (!first || !delivered.contains(first->id)) return {};
+        if (!first || !from.gtids.contains(first->id)) return {};
     }
 }
 

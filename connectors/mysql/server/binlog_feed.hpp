@@ -21,10 +21,9 @@ struct binlog_request {
 result<> request_binlog(session& server, const binlog_request& request);
 // The second in which a file of the binlog was created. The session is of no further use.
 result<std::uint32_t> read_file_time(session& server, const std::string& file);
-// Fails with a gap if MySQL has logged a transaction without a GTID from this file on, before any
-// that is not `delivered`. A request by GTID would skip it. The session is of no further use.
-result<> check_anonymous_transactions(session& server, const std::string& file,
-                                      const gtid_set& delivered);
+// Fails with a gap if MySQL has logged a transaction without a GTID after this point, before any
+// that is not in its GTIDs. A request by GTID would skip it. The session is of no further use.
+result<> check_anonymous_transactions(session& server, const binlog_point& from);
 
 class binlog_feed {
   public:

@@ -5,6 +5,7 @@
 
 #include "base/text/ascii.hpp"
 #include "base/text/lists.hpp"
+#include "connectors/mysql/server/catalog.hpp"
 
 namespace weir::connectors::mysql {
 namespace {
@@ -14,6 +15,16 @@ using named_values = std::vector<std::pair<std::string, std::string>>;
 std::string status_query(const session& server) {
     if (server.is_mariadb()) return "SHOW ALL SLAVES STATUS";
     return server.version() < 80022 ? "SHOW SLAVE STATUS" : "SHOW REPLICA STATUS";
+}
+
+// Many replicas ignore the system databases, which are never captured.
+bool may_hide_changes(std::string_view filter, std::string_view rules) {
+    if (rules.empty()) return false;
+    if (!filter.contains("ignore")) return true;
+    for (const auto each : base::split(rules, ',')) {
+        if (!is_system_database(each.substr(0, each.find('.')))) return true;
+    }
+    return false;
 }
 
 // Takes the rows of all channels.
@@ -29,7 +40,8 @@ void read_status(const named_values& status, replica_state& into) {
         if (name.starts_with("Exec_")) into.progress += value;
         const bool is_filter =
             name.starts_with("Replicate_") && (name.ends_with("_DB") || name.ends_with("_Table"));
-        if (is_filter && !value.empty()) filters.insert(base::lower(name));
+        if (is_filter && may_hide_changes(base::lower(name), value))
+            filters.insert(base::lower(name));
     }
     into.is_replica = !status.empty();
     if (into.is_applying) into.filters = base::join(filters, ", ");
@@ -50,11 +62,9 @@ result<> read_counters(session& server, replica_state& into) {
         into.is_applying ? has_connection && counters["Slave_running"] == "OFF" : into.is_hidden;
     into.is_receiving = into.is_applying && !into.has_stopped_thread;
     if (!into.is_applying) return {};
-    const auto filters = server.query(
-        "SHOW GLOBAL VARIABLES WHERE Variable_name REGEXP '^replicate_.*(db|table)$' AND Value <> "
-        "''");
+    auto filters = read_filters(server);
     if (!filters) return pass(filters);
-    into.filters = base::join(*filters, ", ", [](const auto& row) { return row[0]; });
+    into.filters = std::move(*filters);
     return {};
 }
 
@@ -110,6 +120,18 @@ result<replica_state> read_replica_state(session& server) {
     if (out.is_hidden)
         out.fault += ". If it is no longer a replica, grant SLAVE MONITOR to the user";
     return out;
+}
+
+result<std::string> read_filters(session& server) {
+    auto rows = server.query(
+        server.is_mariadb()
+            ? "SHOW GLOBAL VARIABLES WHERE Variable_name REGEXP '^replicate_.*(db|table)$'"
+            : "SELECT LOWER(FILTER_NAME), FILTER_RULE FROM "
+              "performance_schema.replication_applier_global_filters");
+    if (!rows && rows.error().code == server_code::table_denied) return {};
+    if (!rows) return pass(rows);
+    std::erase_if(*rows, [](const auto& row) { return !may_hide_changes(row[0], row[1]); });
+    return base::join(*rows, ", ", [](const auto& row) { return row[0]; });
 }
 
 result<bool> is_read_only(session& server) {

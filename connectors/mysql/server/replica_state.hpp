@@ -17,6 +17,8 @@ struct replica_state {
 };
 
 result<replica_state> read_replica_state(session& server);
+// The names of the replication filters that may hide changes, also on a promoted server.
+result<std::string> read_filters(session& server);
 result<bool> is_read_only(session& server);
 
 }  // namespace weir::connectors::mysql

@@ -62,7 +62,7 @@ result<> read_binlog_facts(session& server, server_facts& into) {
     into.ignored_databases = row[3];
     const auto files = server.query("SHOW BINARY LOGS");
     if (!files) return pass(files);
-    // MySQL's status row has the GTID set that matches its file and offset exactly.
+    // The GTIDs of MySQL's status row lack the transactions that are logged but still committing.
     auto executed = parsed_gtids(row.size() > 4 && !into.is_mariadb ? row[4] : sets->front()[0]);
     auto purged = parsed_gtids(into.is_mariadb ? "" : sets->front()[1]);
     if (into.is_mariadb) into.history = gtid_history(sets->front()[1]);

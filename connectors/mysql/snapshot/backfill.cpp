@@ -50,6 +50,16 @@ std::shared_ptr<const std::vector<table_name>> initial_tables(const table_book& 
     return out;
 }
 
+bool precedes(const logged_commit& commit, const binlog_point& point) {
+    return commit.id.is_set() ? point.gtids.contains(commit.id) : commit.end <= point.place();
+}
+
+// Whether every read of this connection sees it. MariaDB's XA COMMIT becomes visible later.
+bool is_below_floor(const logged_commit& commit, const binlog_point& end_at_connect) {
+    return commit.xid.empty() && commit.end <= end_at_connect.place() &&
+           precedes(commit, end_at_connect);
+}
+
 }  // namespace
 
 std::expected<std::string, std::string> condition_sql(std::string_view condition,
@@ -79,9 +89,9 @@ backfill::backfill(const tools& with, std::function<void()> on_chunk)
 bool backfill::skips_changes(const table_state& table, const logged_commit& by) const {
     if (table.reads.empty() || !table.reads.front().is_required()) return false;
     // The source has not followed the foreign keys of an added table, so it would miss cascades.
-    // MariaDB's XA COMMIT may not be visible to the read yet.
-    if (table.reads.front().skips_backlog && !table.has_records && by.xid.empty() &&
-        by.end <= with_.task.facts.end.place())
+    const auto& added_at = table.reads.front().added_at;
+    if (added_at && !table.has_records && precedes(by, *added_at) &&
+        is_below_floor(by, with_.task.facts.end))
         return true;
     if (!table.definition->key.empty()) return false;
     return !table.has_records || table.reads.front().truncates ||
@@ -161,7 +171,8 @@ void backfill::start(table_state& table) {
         with_.history.tables[table.name].reread_us = task.now_us;
     }
     if (read.kind == read_kind::initial && !snapshot_) snapshot_ = initial_tables(task.tables);
-    job_.emplace(&table, table.epoch, task.now_us).has_rows = !read.after.empty();
+    job_.emplace(&table, table.epoch, task.now_us, table.lossy_count).has_rows =
+        !read.after.empty();
     read_job next = {
         .table = table.name,
         .reads_rows = read.kind != read_kind::definition,
@@ -241,7 +252,8 @@ bool backfill::begin_chunk() {
     if (begins_table && definition.key.empty() &&
         task.settings.events.format == cdc::event_format::exact)
         with_.events.truncate(table);
-    if (begins_table && !table.difference.empty() && !table.has_extra_rows) {
+    const bool ends_difference = !table.has_extra_rows && table.lossy_count == job_->lossy_count;
+    if (begins_table && !table.difference.empty() && ends_difference) {
         // From now on the topic is right only if the read ends.
         table.difference.clear();
         table.reads.front().kind = read_kind::repair;

@@ -43,6 +43,7 @@ class backfill {
         table_state* table = nullptr;
         std::uint64_t epoch = 0;
         std::int64_t began_us = 0;
+        std::uint64_t lossy_count = 0;  // of the table, when the job began
         change_window window = change_window();
         bool has_marks = false;
         bool has_rows = false;  // of the table, also before a restart

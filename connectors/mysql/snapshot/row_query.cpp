@@ -192,7 +192,9 @@ bool row_query::is_ambiguous(std::span<const std::string_view> row,
         // An invalid ENUM has the number 0, and the same text as an empty label.
         const auto& key = table_.definition.key;
         const auto part = static_cast<std::size_t>(std::ranges::find(key, index) - key.begin());
-        return std::ranges::count(table_.definition.columns[index].labels, "") > 0 &&
+        const auto& column = table_.definition.columns[index];
+        return column.kind == column_kind::enumeration &&
+               std::ranges::count(column.labels, "") > 0 &&
                (part == key.size() || row[key_places_[part]] == "0");
     });
 }

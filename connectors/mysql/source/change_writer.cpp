@@ -143,6 +143,7 @@ void change_writer::repair_all() {
 
 result<> change_writer::follow_ddl(statement parsed) {
     if (auto resolved = ddl_.resolve(parsed); !resolved) return resolved;
+    if (parsed.is == verb::optimize) return ddl_.optimize(parsed);
     if (parsed.is == verb::truncate) {
         auto* table =
             parsed.tables.empty() ? nullptr : with_.task.tables.find(parsed.tables.front());

@@ -130,20 +130,38 @@ result<> opening::read_file_facts() {
     return {};
 }
 
-// Each change of gtid_mode begins a new file.
-result<> opening::check_later_files() const {
+// Each change of gtid_mode begins a new file, and the position may be in that file already.
+result<> opening::check_gtid_mode() const {
     const auto& stored = task_.stored;
     const auto& facts = task_.facts;
-    const auto current = stored.reached->place().file;
+    auto from = *stored.reached;
+    const auto current = from.place().file;
     if (facts.is_mariadb || !stored.by_gtid || stored.server != facts.identity() || current == 0)
         return {};
     const auto later = std::ranges::find_if(
         facts.files, [&](const binlog_file& each) { return file_number(each.name) > current; });
     if (later == facts.files.end()) return {};
+    // A request has only 32 bits for the offset.
+    if (stored_file(stored, facts) == nullptr || from.offset > UINT32_MAX) {
+        from.file = later->name;
+        from.offset = first_event_offset;
+    }
     const auto reader =
         session::open(task_.settings.login, task_.server->address(), binlog_feed::silence_max);
-    if (!reader) return pass(reader);
-    return check_anonymous_transactions(**reader, later->name, stored.reached->gtids);
+    return reader ? check_anonymous_transactions(**reader, from) : pass(reader);
+}
+
+// A replica logs the GTID of a transaction that its filters leave out, but not its changes.
+result<> opening::check_successor() {
+    const auto& former = task_.stored.server;
+    if (former.empty() || former == task_.facts.identity()) return {};
+    const auto filters = read_filters(*task_.server);
+    if (!filters) return pass(filters);
+    if (filters->empty()) return {};
+    task_.note_doubt("the topics may differ from the tables, because the source has moved to " +
+                     task_.server->address().text() + ", which has set " + *filters +
+                     "; `weir verify` shows whether they do");
+    return {};
 }
 
 result<> opening::check_findings() {
@@ -188,16 +206,20 @@ result<> opening::choose_position(const std::optional<error>& gap) {
     const auto verdict = judge_resume(stored, facts);
     if (verdict.is == waits)
         return fail(verdict.reason + "; waiting for the replica", error_kind::temporary);
-    if (verdict.is != continues) return pass_gap(verdict.is == purged, verdict.reason);
+    using enum gap_extent;
+    if (verdict.is != continues)
+        return pass_gap(verdict.is == purged ? purged_files : whole_binlog, verdict.reason);
     if (stored.server.empty() || stored.server == facts.identity())
         stored.history.add(facts.history);
-    if (gap) return pass_gap(is_file_purged(stored, facts), gap->text);
-    const auto checked = check_later_files();
+    if (gap)
+        return pass_gap(is_file_purged(stored, facts) ? purged_files : whole_binlog, gap->text);
+    if (auto checked = check_successor(); !checked) return checked;
+    const auto checked = check_gtid_mode();
     if (checked || checked.error().kind != error_kind::gap) return checked;
-    return pass_gap(false, checked.error().text);
+    return pass_gap(without_gtids, checked.error().text);
 }
 
-result<> opening::pass_gap(bool is_purged, const std::string& reason) {
+result<> opening::pass_gap(gap_extent extent, const std::string& reason) {
     auto& stored = task_.stored;
     const auto& facts = task_.facts;
     const auto action = task_.settings.on_gap;
@@ -207,7 +229,11 @@ result<> opening::pass_gap(bool is_purged, const std::string& reason) {
             ". Connect to a server that has them, or set on_gap to \"resnapshot\" to read all "
             "tables again, or to \"accept\" to continue without them");
     auto next = facts.end;
-    if (is_purged && action == cdc::gap_action::accept) {
+    const bool accepts = action == cdc::gap_action::accept;
+    // The server finds the next transaction by the GTIDs.
+    if (accepts && extent == gap_extent::without_gtids)
+        next = {stored.reached->gtids, facts.files.back().name, first_event_offset};
+    if (accepts && extent == gap_extent::purged_files) {
         next = {stored.reached->gtids, facts.files.front().name, first_event_offset};
         const auto gone = facts.is_mariadb
                               ? read_gtids_at(*task_.server, next.file, first_event_offset)
@@ -216,8 +242,10 @@ result<> opening::pass_gap(bool is_purged, const std::string& reason) {
         next.gtids.add(*gone);
     }
     task_.host.warn("changes are missing: " + reason +
-                    (action == cdc::gap_action::accept ? "; continuing without them"
-                                                       : "; reading all tables again"));
+                    (!accepts ? "; reading all tables again"
+                     : extent == gap_extent::whole_binlog
+                         ? "; continuing without them, at the end of the binlog"
+                         : "; continuing without them"));
     if (action == cdc::gap_action::resnapshot) lost_changes_ = "has changes that the binlog lacks";
     skip_to(stored, std::move(next), facts);
     // The missing changes may include DDL.
@@ -322,7 +350,7 @@ void opening::survey() {
         events_.renew(table, !reads         ? read_kind::definition
                              : starts_over_ ? read_kind::initial
                                             : read_kind::repair);
-        table.reads.front().skips_backlog = reads && !starts_over_;
+        if (reads && !starts_over_) table.reads.front().added_at = task_.facts.end;
         table.has_records |= is_takeover;
         table.has_changes = false;
     }

@@ -17,11 +17,15 @@ class opening {
     void survey();
 
   private:
+    // What on_gap = "accept" skips.
+    enum class gap_extent : std::uint8_t { purged_files, without_gtids, whole_binlog };
+
     result<> check_findings();
     result<> read_file_facts();
-    result<> check_later_files() const;
+    result<> check_gtid_mode() const;
+    result<> check_successor();
     result<> choose_position(const std::optional<error>& gap);
-    result<> pass_gap(bool is_purged, const std::string& reason);
+    result<> pass_gap(gap_extent extent, const std::string& reason);
     void create_writer();
     void guess_renames();
     void follow_earlier_start(table_state& table);

@@ -142,8 +142,8 @@ bool read_reads(const tree& list, std::vector<pending_read>& into) {
         const auto kind = each["kind"].string();
         if (kind.size() != 1 || !std::string_view("dsrip").contains(kind)) return false;
         into.push_back({static_cast<read_kind>(kind.front()), std::string(each["where"].string()),
-                        texts_of(each["after"]), each["truncates"].is_true(),
-                        each["skips_backlog"].is_true()});
+                        texts_of(each["after"]), each["truncates"].is_true()});
+        if (!read_point(each["added_at"], into.back().added_at)) return false;
         if (!std::ranges::all_of(into.back().after, is_literal)) return false;
     }
     return true;
@@ -281,7 +281,7 @@ std::string offset_of(const table_state& table) {
                           {"where", each.condition},
                           {"after", hides_key(table) ? tree::array() : tree::array_of(each.after)},
                           {"truncates", each.truncates},
-                          {"skips_backlog", each.skips_backlog}}));
+                          {"added_at", each.added_at ? json_of(*each.added_at) : tree()}}));
     out.set("reads", std::move(reads));
     return out.dump();
 }

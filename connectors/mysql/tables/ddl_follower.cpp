@@ -160,6 +160,18 @@ void ddl_follower::apply(const statement& parsed) {
     rename(parsed.renames);
 }
 
+result<> ddl_follower::optimize(const statement& parsed) {
+    for (const auto& name : parsed.tables) {
+        auto* table = task_.tables.find(name);
+        if (table == nullptr) continue;
+        const auto effect =
+            effect_on_generated_columns(*task_.server, *table, key_of(*table), parsed);
+        if (!effect) return pass(effect);
+        if (*effect != row_effect::none) events_.repair(*table, *effect, "was rebuilt");
+    }
+    return {};
+}
+
 // The table need not be captured, because an edit of the option `tables` may capture it later.
 void ddl_follower::keep_rules(const table_state& former, const table_name& name) {
     const bool is_clear = former.relation && former.hidden_columns.empty();
@@ -222,8 +234,9 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
         // The catalog is ahead of the stream, so this statement may have created the table.
         inherit_names(*model, table);
     }
+    // The table may be new rather than added, and then all its changes are due.
     for (auto& each : table.reads)
-        each.skips_backlog = false;
+        each.added_at.reset();
     note_altered(table, parsed.effect, "was filled by a statement");
 }
 

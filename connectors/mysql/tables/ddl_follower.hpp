@@ -1,5 +1,5 @@
-// ddl_follower: applies a statement of the binlog to the tables' states. Only resolve() asks the
-// server.
+// ddl_follower: applies a statement of the binlog to the tables' states. Only resolve() and
+// optimize() ask the server.
 #pragma once
 
 #include "connectors/mysql/tables/table_events.hpp"
@@ -13,8 +13,9 @@ class ddl_follower {
     // Spells the statement's names as the server stores them, and completes its effects.
     result<> resolve(statement& parsed) const;
     result<> resolve(table_name& name) const;
-    // For any resolved DDL but TRUNCATE.
+    // For any resolved DDL but TRUNCATE and OPTIMIZE.
     void apply(const statement& parsed);
+    result<> optimize(const statement& parsed);
 
   private:
     result<std::string> lower_case(const std::string& name) const;

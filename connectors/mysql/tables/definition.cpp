@@ -91,7 +91,8 @@ const cdc::column_plan* plan_at(const cdc::table_schema& schema, std::size_t ind
 
 }  // namespace
 
-definition_change compare_definitions(const table_state& table, const table_definition& next) {
+definition_change compare_definitions(const table_state& table, const table_definition& next,
+                                      const cdc::event_options& options) {
     const auto& before = *table.definition;
     if (!has_same_key(table, next)) return {true, row_effect::replaces_rows, "has another key"};
     if (table.is_swapped && narrows_column(before, next))
@@ -102,7 +103,13 @@ definition_change compare_definitions(const table_state& table, const table_defi
         });
     for (const auto& each : next.columns) {
         const auto name = base::lower(each.name);
-        if (!table.numbers.contains(name) && std::ranges::count(table.former_columns, name) > 0)
+        if (table.numbers.contains(name)) continue;
+        // Records may adjust different names to the same one.
+        const auto field = field_name_of(name, options);
+        const auto has_field = [&](const std::string& former) {
+            return field_name_of(former, options) == field;
+        };
+        if (std::ranges::any_of(table.former_columns, has_field))
             return {true, row_effect::changes_values,
                     "has a new column with the name of a former one"};
     }
@@ -115,6 +122,7 @@ bool keeps_columns(const table_state& table, std::span<const std::uint16_t> colu
         const auto& before = table.definition->columns[index];
         const auto now = std::ranges::find(next.columns, before.name, &column_definition::name);
         return now != next.columns.end() && keeps_values(before, *now) &&
+               (now->is_nullable || !before.is_nullable) &&
                table.numbers.contains(base::lower(before.name));
     });
 }

@@ -16,7 +16,8 @@ struct definition_change {
     std::string_view reason = {};  // continues "table NAME "
 };
 // The table has a definition.
-definition_change compare_definitions(const table_state& table, const table_definition& next);
+definition_change compare_definitions(const table_state& table, const table_definition& next,
+                                      const cdc::event_options& options);
 
 // Whether these columns of the table's definition have the same values in `next`.
 bool keeps_columns(const table_state& table, std::span<const std::uint16_t> columns,

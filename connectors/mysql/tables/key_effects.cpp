@@ -93,7 +93,8 @@ bool renews_keys(const table_state& table, key_columns key, const statement& par
     return std::ranges::any_of(key, [&](std::size_t index) {
         const auto& column = table.definition->columns[index];
         const auto kind = column.kind;
-        const bool shows_limits = kind == integer || kind == text || kind == enumeration;
+        const bool shows_limits =
+            kind == integer || kind == enumeration || (kind == text && !parsed.sets_text_type);
         const bool may_change = kind == float32 || kind == float64 || kind == set ||
                                 (!parsed.is_strict && !shows_limits);
         return may_change && modifies(parsed, column);

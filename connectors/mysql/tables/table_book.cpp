@@ -79,7 +79,7 @@ void table_book::add_read(table_state& table, pending_read read) {
         // It replaces an unfinished one, whose rows may be outdated.
         if (!reads.empty() && reads.front().is_required()) {
             read.truncates |= reads.front().truncates;
-            read.skips_backlog |= reads.front().skips_backlog;
+            read.added_at = reads.front().added_at;
             if (reads.front().kind == read_kind::initial && !table.has_records)
                 read.kind = read_kind::initial;
             reads.erase(reads.begin());

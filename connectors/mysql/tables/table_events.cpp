@@ -6,6 +6,7 @@
 #include "connect/cdc/events/record_names.hpp"
 #include "connect/cdc/events/table_notices.hpp"
 #include "connectors/mysql/tables/definition.hpp"
+#include "connectors/mysql/tables/key_values.hpp"
 #include "connectors/mysql/values/cell_text.hpp"
 #include "connectors/mysql/values/relation_of.hpp"
 
@@ -29,7 +30,7 @@ bool table_events::has_chosen_key(const cdc::relation& table) const {
 }
 
 void table_events::follow_change(table_state& table, const table_definition& next) {
-    const auto change = compare_definitions(table, next);
+    const auto change = compare_definitions(table, next, task_.settings.events);
     if (!change.is_any && change.effect == row_effect::none) return;
     if (table.is_altered) {
         if (change.effect != row_effect::none)
@@ -162,18 +163,21 @@ void table_events::check_dates(table_state& table, std::span<const cdc::cell> af
         false);
 }
 
-// Without `exact`, a zero date becomes 1970-01-01.
-void table_events::check_key_date(table_state& table, std::string_view date) {
-    const bool is_epoch = date == "1970-01-01" || date == "1970-01-01 00:00:00";
-    if (!is_epoch && date != zero_date) return;
-    if (task_.settings.events.format == cdc::event_format::exact) return;
-    if (std::exchange(is_epoch ? table.has_epoch_key : table.has_zero_date_key, true)) return;
-    task_.tables.note_change(table);
-    if (table.has_epoch_key && table.has_zero_date_key)
-        note_difference(table,
-                        "has both 0000-00-00 and 1970-01-01 in its keys, so two rows may have one "
-                        "record key; correct the dates, or set format = \"exact\"",
-                        true);
+void table_events::check_key(table_state& table, std::size_t column, std::string_view value) {
+    const auto& options = task_.settings.events;
+    const auto& definition = table.definition->columns[column];
+    auto cause = ambiguity_of(definition, value, options);
+    if (const auto flag = key_flag_of(definition, value, options);
+        flag != nullptr && !(table.*flag)) {
+        table.*flag = true;
+        task_.tables.note_change(table);
+        if (table.has_epoch_key && table.has_zero_date_key)
+            cause = "both 0000-00-00 and 1970-01-01; correct the dates, or set format = \"exact\"";
+    }
+    if (cause.empty() || table.has_extra_rows) return;
+    note_difference(
+        table, "may have two rows with one record key, because its key has " + std::string(cause),
+        true);
 }
 
 void table_events::write_definition(table_state& table, const std::string& json,
@@ -345,6 +349,7 @@ void table_events::note_flaws(table_state& table, const row_flaws& flaws) {
         const auto* change = rules.change_of(*table.relation, column);
         const bool is_masked = change != nullptr && change->is == cdc::column_change::kind::mask;
         if (is_masked || !rules.captures(*table.relation, column)) continue;
+        ++table.lossy_count;
         note_difference(table,
                         "has characters in column " + column.name +
                             " that Unicode lacks, so its records have ? or U+FFFD instead; correct "

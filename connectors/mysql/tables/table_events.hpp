@@ -24,11 +24,10 @@ class table_events {
         if (after.empty()) return;
         if (!table.required_dates.empty()) check_dates(table, after);
         for (const auto index : table.record_key) {
-            if (after[index].data == "0" && !std::exchange(table.has_zero_key, true))
-                task_.tables.note_change(table);
-            const auto kind = table.definition->columns[index].kind;
-            if (kind == column_kind::date || kind == column_kind::datetime)
-                check_key_date(table, after[index].data);
+            // The usual key needs no further check.
+            if (table.definition->columns[index].kind != column_kind::integer ||
+                after[index].data == "0")
+                check_key(table, index, after[index].data);
         }
     }
     // The relation of the stored definition, with the table's aliases.
@@ -73,7 +72,7 @@ class table_events {
     void follow_filter(table_state& table);
     void note_first_record(table_state& table);
     void check_dates(table_state& table, std::span<const cdc::cell> after);
-    void check_key_date(table_state& table, std::string_view date);
+    void check_key(table_state& table, std::size_t column, std::string_view value);
     bool has_chosen_key(const cdc::relation& table) const;
     void follow_change(table_state& table, const table_definition& next);
     void write_definition(table_state& table, const std::string& json, bool begins_snapshot);

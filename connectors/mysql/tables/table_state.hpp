@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "connectors/mysql/binlog/statement.hpp"
+#include "connectors/mysql/model/binlog_point.hpp"
 
 namespace weir::connectors::mysql {
 
@@ -22,7 +23,8 @@ struct pending_read {
     std::string condition = {};           // of a request, as it was written
     std::vector<std::string> after = {};  // the last delivered key, as SQL
     bool truncates = false;               // a truncate event is due before it
-    bool skips_backlog = false;           // its table was added, so it replaces the earlier changes
+    // The table was added at this point, so the read replaces its earlier changes.
+    std::optional<binlog_point> added_at = {};
 
     // Whether `weir snapshot` and the console show it.
     bool is_listed() const { return kind != read_kind::definition && kind != read_kind::initial; }
@@ -74,6 +76,7 @@ struct table_state {
     std::vector<std::size_t> required_dates = {};  // columns whose NOT NULL the definition has
     std::string flat_collision = {};               // see cdc::find_flat_collision()
     bool was_truncated = false;
+    std::uint64_t lossy_count = 0;  // grows when records lack characters
     int unexplained_changes = 0;
     std::int64_t rows_estimate = 0;
 
