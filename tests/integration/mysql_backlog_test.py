@@ -3,7 +3,7 @@ catalog no longer shows them. Method: stop Weir, migrate, and compare the copy w
 import json
 import threading
 
-from mysql_pipeline import FAMILY, GATE, ITEMS, main, mysql_only, only_on
+from mysql_pipeline import FAMILY, GATE, ITEMS, logs_cascades, main, mysql_only, only_on
 from mysql_server import PASSWORD
 from node import wait_for
 from reading import read_to_end
@@ -415,6 +415,87 @@ def optimize_computes_a_column_in_another_time_zone(shop):
     shop.expect("select day::text from shop.items", "2024-01-01")
     shop.source("set time_zone = '-03:30'; optimize table marks, items")
     shop.expect("select day::text from shop.items", "2023-12-31")
+
+
+@scenario
+def a_swap_that_cuts_a_checked_text_may_drop_rows(shop):
+    shop.source("""create table items(id int primary key, s text, check (right(s, 1) = '.'));
+        insert into items values (1, 'a.'), (2, concat(repeat('a', 300), '.'))""")
+    after_backlog(shop, """create table _items_gho like items;
+        alter table _items_gho modify s tinytext;""" + SWAP, "items")
+
+
+@scenario
+@only_on("mariadb")
+def a_swap_that_adds_a_period_may_drop_rows(shop):
+    shop.source("""create table items(id int primary key, a date not null, b date not null);
+        insert into items values (1, '2020-01-02', '2020-01-01')""")
+    after_backlog(shop, """create table _items_gho like items;
+        alter table _items_gho add period for p(a, b);""" + SWAP, "items")
+
+
+@scenario
+def keys_that_lose_a_label_or_gain_padding_leave_no_row(shop):
+    shop.source("""create table a(e enum('a', 'why?') primary key); insert into a values (1), (2);
+        create table b(id char(4) primary key); insert into b values ('a')""")
+    after_backlog(shop, """set sql_mode = 'PAD_CHAR_TO_FULL_LENGTH';
+        alter table a modify e enum('a', 'b'); alter table b modify id varchar(9)""", "a", "b")
+
+
+@scenario
+def a_rebuild_computes_a_column_with_other_digits(shop):
+    shop.source("""create table items(id int primary key, third decimal(20, 15) as (id / 3),
+            kept decimal(20, 15) as (third) stored); insert into items(id) values (1)""")
+    shop.start_copy("items")
+    shop.source("""set div_precision_increment = 15;
+        alter table items add index(kept), algorithm = copy""")
+    shop.expect("select kept::text from shop.items", "0.333333333333333")
+
+
+@scenario
+@only_on("mariadb")
+def the_rename_of_a_temporary_table_keeps_its_namesake(shop):
+    shop.source(ITEMS)
+    shop.start_copy("items", **{"schema.evolution": "mirror"})
+    shop.server.sql("""set binlog_format = mixed; create temporary table items(id int);
+        alter table items rename to work""", "shop")
+    shop.settle()
+    assert "removed" not in str(shop.events("items", "s"))
+    shop.equal("items")
+
+
+@scenario
+def repair_table_may_drop_rows_except_in_innodb(shop):
+    shop.source(ITEMS + """create table old(id int primary key) engine = myisam;
+        insert into old values (1)""")
+    after_backlog(shop, "repair table items, old", "items", "old")
+    assert shop.events("old", "t") and not shop.events("items", "t")
+
+
+@scenario
+def a_table_is_read_once_the_user_may_see_it(shop):
+    shop.use_own_server()
+    shop.source(ITEMS + "revoke select on *.* from weir; grant select on shop.marks to weir")
+    shop.start_copy()
+    shop.settle()
+    shop.source("grant select on *.* to weir")
+    shop.equal("items")
+
+
+@scenario
+def a_takeover_reports_a_key_that_its_backlog_drops(shop):
+    shop.source(FAMILY)
+    status = "master" if shop.server.version in ("mariadb", "8.0") else "binary log"
+    file, offset = shop.source(f"show {status} status")[0][:2]
+    shop.source("""create table fresh(id int primary key); insert into fresh values (1);
+        delete from parents where id = 1; alter table children drop foreign key belongs""")
+    shop.capture = {"format": "debezium", "start_offsets": json.dumps(
+        [{"partition": {"server": "shop"}, "offset": {"file": file, "pos": offset}}])}
+    shop.run()
+    shop.settle()
+    if not logs_cascades(shop):
+        shop.reports("shop.children", "before Weir took over")
+    assert shop.ids("fresh", "c") == [1] and "shop.fresh" not in shop.source_problems()
 
 
 main()

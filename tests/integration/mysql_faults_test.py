@@ -274,6 +274,18 @@ def a_successor_with_a_filter_is_a_problem(shop):
 
 
 @full_scenario
+@mysql_only
+def a_successor_with_a_channels_filter_is_a_problem(shop):
+    primary, replica = start_pair(shop)
+    shop.settle()
+    replica.catch_up(primary)
+    primary.sql("set global read_only = 1")
+    replica.sql("""stop replica; change replication filter replicate_do_db = (other) for channel '';
+        set global read_only = 0""")
+    shop.reports("has set replicate_do_db;")
+
+
+@full_scenario
 def a_lagging_replica_is_awaited(shop):
     _, replica = start_pair(shop)
     with replica.connect("shop") as session:

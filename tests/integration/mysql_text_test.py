@@ -1,7 +1,7 @@
 """Goal: a value or key that records cannot show is a problem, and names in any character set reach
 the right table. Method: store such values, and compare the copy and /health with the server."""
 import pymysql
-from mysql_pipeline import GATE, main, only_on
+from mysql_pipeline import GATE, main, numbers, only_on
 from pipeline_process import weir
 from sync_pair import EVOLVING, scenario
 
@@ -129,6 +129,7 @@ def sql_reads_a_bit_string_as_binary(shop):
     shop.run()
     shop.expect("select b, wide, s from sums", (8, -1, "11001000"), (3, 2, "00000011"),
                 (None, 1, None))
+    assert "only Postgres knows" not in shop.weir.log()
     done = weir("sql", "--bootstrap", shop.weir.address, "-q",
                 'select b::numeric from "shop.shop.items"')
     assert done.returncode != 0 and "cannot cast type bit to numeric" in done.stderr, done
@@ -144,6 +145,35 @@ def a_new_column_with_a_former_ones_field_name_is_read(shop):
     shop.expect("select id, ___ from items", (1, "a"))
     shop.source("alter table items drop `имя`, add `код` text")
     shop.expect("select id, ___ from items", (1, None))
+
+
+@scenario
+def a_repeated_label_in_a_key_is_a_problem(shop):
+    shop.source("""set sql_mode = ''; create table items(e enum('a', 'a') primary key);
+        insert into items values (1), (2)""")
+    shop.run()
+    shop.reports("shop.items", "lists twice")
+
+
+@scenario
+def a_filtered_read_does_not_end_a_problem(shop):
+    shop.source("create table items(id int primary key, s varchar(9) charset cp1250)")
+    shop.capture = {"snapshot.filter": {"shop.items": "id > 5"}}
+    shop.start_copy("items")
+    shop.source("insert into items values (1, x'4181')")
+    shop.reports("Unicode lacks")
+    assert weir("snapshot", "shop", "shop.items", "--file", shop.weir.file).returncode == 0
+    shop.reports("snapshot.filter may skip rows")
+
+
+@scenario
+def a_chunk_may_end_at_an_invalid_date(shop):
+    shop.source(f"""set sql_mode = 'ALLOW_INVALID_DATES';
+        create table items(day date, id int, primary key(day, id));
+        insert into items select if(g <= 100, '2020-02-31', '2021-01-01'), g from {numbers(150)}""")
+    shop.capture = {"snapshot.chunk_rows": 100}
+    shop.run()
+    shop.until(lambda: sorted(shop.ids("items")) == list(range(1, 151)), "all rows are read")
 
 
 main()

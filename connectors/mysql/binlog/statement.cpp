@@ -46,7 +46,7 @@ void read_added_column(token_reader& tokens, statement& into) {
 
 void read_modified_column(token_reader& tokens, statement& into) {
     into.sets_only_integers &= tokens.is("tinyint smallint mediumint int integer bigint serial");
-    into.sets_text_type |= tokens.is("tinytext text mediumtext long");
+    into.sets_text_type |= tokens.is("tinytext text mediumtext long tinyblob blob mediumblob");
     into.renumbers |= has_ahead(tokens, "auto_increment serial");
     into.may_drop_rows |=
         has_ahead(tokens, "unique key serial check references json collate character charset");
@@ -56,6 +56,7 @@ void read_modified_column(token_reader& tokens, statement& into) {
 }
 
 void read_add(token_reader& tokens, statement& into) {
+    into.may_drop_rows |= tokens.is("period");
     // These make columns NOT NULL, which replaces their nulls unless the mode is strict.
     if (tokens.is("period") || has_ahead(tokens, "primary"))
         raise_effect(into, row_effect::changes_values);
@@ -204,6 +205,7 @@ void read_create(token_reader& tokens, statement& into) {
     if (!tokens.accept("table")) return;
     into.is = verb::create;
     into.may_exist = tokens.is("if");
+    into.may_replace = replaces;
     tokens.skip("if not exists");
     add_table(tokens, into);
     tokens.accept("(");
@@ -228,9 +230,12 @@ void read_drop_statement(token_reader& tokens, statement& into) {
         add_table(tokens, into);
 }
 
-void read_optimize(token_reader& tokens, statement& into) {
+void read_rebuild(token_reader& tokens, statement& into) {
+    const bool repairs = tokens.is("repair");
+    tokens.take();
     if (!tokens.accept("table tables")) return;
-    into.is = verb::optimize;
+    into.is = verb::rebuild;
+    if (repairs) into.effect = row_effect::replaces_rows;
     for (bool has_more = true; has_more; has_more = tokens.accept(","))
         add_table(tokens, into);
 }
@@ -328,8 +333,8 @@ statement read_statement(token_reader tokens) {
         read_create(tokens, out);
     } else if (tokens.accept("drop")) {
         read_drop_statement(tokens, out);
-    } else if (tokens.accept("optimize")) {
-        read_optimize(tokens, out);
+    } else if (tokens.is("optimize repair")) {
+        read_rebuild(tokens, out);
     } else if (tokens.accept("rename")) {
         read_rename(tokens, out);
     } else if (tokens.is("insert replace update delete load with")) {

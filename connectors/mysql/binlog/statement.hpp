@@ -27,7 +27,7 @@ enum class verb : std::uint8_t {
     drop,
     rename,
     drop_database,
-    optimize,
+    rebuild,  // OPTIMIZE or REPAIR
 };
 
 // What a statement does to a table's rows without row events. Each includes the earlier ones.
@@ -57,15 +57,17 @@ struct statement {
     std::vector<std::pair<table_name, table_name>> renames = {};
     std::string name = {};  // of a savepoint, an XA transaction or a database
     row_effect effect = row_effect::none;
-    bool may_exist = false;  // CREATE TABLE IF NOT EXISTS
-    bool renumbers = false;  // a column gets AUTO_INCREMENT, which replaces a 0
+    bool may_exist = false;    // CREATE TABLE IF NOT EXISTS
+    bool may_replace = false;  // CREATE OR REPLACE TABLE
+    bool renumbers = false;    // a column gets AUTO_INCREMENT, which replaces a 0
     std::vector<cascading_key> foreign_keys = {};
     bool may_be_temporary = false;   // a temporary table may hide the named one
     bool is_strict = true;           // by its sql_mode, so it fails if a value does not fit
     bool sets_only_integers = true;  // as the types of its modified columns
-    bool sets_text_type = false;     // one of them is a TEXT, whose limit definitions do not show
-    bool converts_text = false;      // to another character set, in all columns
-    bool may_drop_rows = false;      // existing rows may not fit a new key or constraint
+    bool sets_text_type =
+        false;  // one of them is a TEXT or BLOB, whose limit definitions do not show
+    bool converts_text = false;            // to another character set, in all columns
+    bool may_drop_rows = false;            // existing rows may not fit a new key or constraint
     std::optional<table_name> model = {};  // of CREATE TABLE ... LIKE
     std::vector<std::string> dropped_constraints = {};
     std::vector<std::string> dropped_columns = {};

@@ -121,6 +121,15 @@ result<described_table> describe_table(session& server, const table_name& name) 
     return out;
 }
 
+// MariaDB hides its constraints in information_schema from a user who may only read.
+result<bool> has_check_constraint(session& server, const table_name& name) {
+    const auto rows = server.query("SHOW CREATE TABLE " + quoted_name(name));
+    if (!rows && (is_missing_table(rows.error()) || rows.error().code == server_code::table_denied))
+        return true;
+    if (!rows) return pass(rows);
+    return !rows->empty() && rows->front()[1].contains(" CHECK (");
+}
+
 result<bool> writes_other_tables(session& server, const table_name& name) {
     const auto rows = server.query("SELECT 1 FROM information_schema.TABLES" + about_table(name) +
                                    " AND TABLE_TYPE = 'VIEW' UNION ALL SELECT 1 FROM "

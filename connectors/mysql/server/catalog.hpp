@@ -36,6 +36,9 @@ struct generated_column {
 result<std::vector<generated_column>> list_generated_columns(session& server,
                                                              const table_name& name);
 
+// Also true if the table cannot be seen.
+result<bool> has_check_constraint(session& server, const table_name& name);
+
 // Whether it is a view, or has a trigger that the user can see.
 result<bool> writes_other_tables(session& server, const table_name& name);
 

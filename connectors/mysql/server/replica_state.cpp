@@ -27,9 +27,19 @@ bool may_hide_changes(std::string_view filter, std::string_view rules) {
     return false;
 }
 
+std::string filters_in(const named_values& settings) {
+    std::set<std::string> names;
+    for (const auto& [given, rules] : settings) {
+        auto name = base::lower(given);
+        const bool is_filter =
+            name.starts_with("replicate_") && (name.ends_with("_db") || name.ends_with("_table"));
+        if (is_filter && may_hide_changes(name, rules)) names.insert(std::move(name));
+    }
+    return base::join(names, ", ");
+}
+
 // Takes the rows of all channels.
 void read_status(const named_values& status, replica_state& into) {
-    std::set<std::string> filters;
     for (const auto& [name, value] : status) {
         const bool runs = value == "Yes";
         if (name.ends_with("_Running")) {
@@ -38,13 +48,9 @@ void read_status(const named_values& status, replica_state& into) {
         }
         if (name.ends_with("_IO_Running")) into.is_receiving |= runs;
         if (name.starts_with("Exec_")) into.progress += value;
-        const bool is_filter =
-            name.starts_with("Replicate_") && (name.ends_with("_DB") || name.ends_with("_Table"));
-        if (is_filter && may_hide_changes(base::lower(name), value))
-            filters.insert(base::lower(name));
     }
     into.is_replica = !status.empty();
-    if (into.is_applying) into.filters = base::join(filters, ", ");
+    if (into.is_applying) into.filters = filters_in(status);
 }
 
 // What MariaDB shows without the privilege SLAVE MONITOR.
@@ -123,15 +129,18 @@ result<replica_state> read_replica_state(session& server) {
 }
 
 result<std::string> read_filters(session& server) {
-    auto rows = server.query(
-        server.is_mariadb()
-            ? "SHOW GLOBAL VARIABLES WHERE Variable_name REGEXP '^replicate_.*(db|table)$'"
-            : "SELECT LOWER(FILTER_NAME), FILTER_RULE FROM "
-              "performance_schema.replication_applier_global_filters");
-    if (!rows && rows.error().code == server_code::table_denied) return {};
-    if (!rows) return pass(rows);
-    std::erase_if(*rows, [](const auto& row) { return !may_hide_changes(row[0], row[1]); });
-    return base::join(*rows, ", ", [](const auto& row) { return row[0]; });
+    const auto status = server.query_named(status_query(server));
+    if (!status && status.error().code != server_code::privilege_denied) return pass(status);
+    auto settings = status.value_or(named_values());
+    // These outlast RESET REPLICA ALL.
+    const auto global =
+        server.query(server.is_mariadb() ? "SHOW GLOBAL VARIABLES LIKE 'replicate%'"
+                                         : "SELECT FILTER_NAME, FILTER_RULE FROM "
+                                           "performance_schema.replication_applier_global_filters");
+    if (!global && global.error().code != server_code::table_denied) return pass(global);
+    for (const auto& row : global.value_or(decltype(global)::value_type()))
+        settings.emplace_back(row[0], row[1]);
+    return filters_in(settings);
 }
 
 result<bool> is_read_only(session& server) {

@@ -24,7 +24,8 @@ constexpr unsigned long packet_bytes_max = (1UL << 30U) + 4096;
 
 // A paused reader must not be disconnected. Keys are sorted by their whole length.
 constexpr std::string_view session_settings =
-    "SET NAMES utf8mb4, character_set_results = NULL, time_zone = '+00:00', sql_mode = '', "
+    "SET NAMES utf8mb4, character_set_results = NULL, time_zone = '+00:00', sql_mode = "
+    "'ALLOW_INVALID_DATES', "
     "autocommit = 1, "
     "sql_quote_show_create = 1, sql_select_limit = 18446744073709551615, sql_big_selects = 1, "
     "lock_wait_timeout = 10, "

@@ -50,14 +50,10 @@ std::shared_ptr<const std::vector<table_name>> initial_tables(const table_book& 
     return out;
 }
 
-bool precedes(const logged_commit& commit, const binlog_point& point) {
-    return commit.id.is_set() ? point.gtids.contains(commit.id) : commit.end <= point.place();
-}
-
 // Whether every read of this connection sees it. MariaDB's XA COMMIT becomes visible later.
 bool is_below_floor(const logged_commit& commit, const binlog_point& end_at_connect) {
     return commit.xid.empty() && commit.end <= end_at_connect.place() &&
-           precedes(commit, end_at_connect);
+           commit.precedes(end_at_connect);
 }
 
 }  // namespace
@@ -90,7 +86,7 @@ bool backfill::skips_changes(const table_state& table, const logged_commit& by) 
     if (table.reads.empty() || !table.reads.front().is_required()) return false;
     // The source has not followed the foreign keys of an added table, so it would miss cascades.
     const auto& added_at = table.reads.front().added_at;
-    if (added_at && !table.has_records && precedes(by, *added_at) &&
+    if (added_at && !table.has_records && by.precedes(*added_at) &&
         is_below_floor(by, with_.task.facts.end))
         return true;
     if (!table.definition->key.empty()) return false;
@@ -256,6 +252,7 @@ bool backfill::begin_chunk() {
     if (begins_table && !table.difference.empty() && ends_difference) {
         // From now on the topic is right only if the read ends.
         table.difference.clear();
+        with_.events.note_skipped_rows(table);
         table.reads.front().kind = read_kind::repair;
         task.tables.note_status(table);
     }

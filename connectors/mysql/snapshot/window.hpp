@@ -16,6 +16,10 @@ struct logged_commit {
     gtid id;
     binlog_place end;
     std::string xid = {};  // only for MariaDB's XA COMMIT
+
+    bool precedes(const binlog_point& point) const {
+        return id.is_set() ? point.gtids.contains(id) : end <= point.place();
+    }
 };
 
 // Transactions that a read view is sure to see: a set of GTIDs, or all before a place.

@@ -171,6 +171,7 @@ result<> opening::check_findings() {
         table_findings(*task_.server, task_.facts, task_.settings, captured_, is_first_);
     if (!more) return pass(more);
     found.insert(found.end(), more->begin(), more->end());
+    task_.may_hide_tables = std::ranges::any_of(found, &finding::hides_tables);
     std::string errors;
     if (is_first_) {
         task_.rule_problems.clear();
@@ -338,6 +339,7 @@ void opening::survey() {
         if (table.is_present) follow_earlier_start(table);
     }
     const bool is_takeover = !starts_over_ && !stored.has_surveyed;
+    if (is_takeover) stored.taken_at = task_.facts.end;
     for (const auto& each : captured_) {
         auto& table = task_.tables.entry(each.name);
         table.rows_estimate = each.rows_estimate;

@@ -59,7 +59,8 @@ bool read_stream(const tree& json, position& into) {
     if (const auto& taken = json["takeover"]; taken.is_object())
         into.takeover = {number_of<std::uint64_t>(taken["event"]),
                          number_of<std::uint64_t>(taken["row"])};
-    return read_point(json["reached"], into.reached) && read_point(json["resume"], into.resume);
+    return read_point(json["reached"], into.reached) && read_point(json["resume"], into.resume) &&
+           read_point(json["taken_at"], into.taken_at);
 }
 
 tree json_of(const table_definition& definition) {
@@ -216,6 +217,7 @@ std::string offset_of(const position& at) {
                              {"last_table", at.last_table_id}});
     if (at.reached) out.set("reached", json_of(*at.reached));
     if (at.resume) out.set("resume", json_of(*at.resume));
+    if (at.taken_at) out.set("taken_at", json_of(*at.taken_at));
     if (at.unlogged) out.set("unlogged", *at.unlogged);
     if (at.has_unlogged_changes) out.set("unlogged_changes", true);
     if (auto history = at.history.text(); !history.empty()) out.set("history", std::move(history));

@@ -17,6 +17,8 @@ struct position {
     bool has_unlogged_changes = false;         // that progress has differed
     gtid_history history = {};
     std::optional<taken_over> takeover = {};
+    // The end of the binlog at a takeover. The foreign keys before it are not known.
+    std::optional<binlog_point> taken_at = {};
     bool has_surveyed = false;  // the tables were listed, so an unknown one is new
     bool has_snapshot_rows = false;
     bool replaces_rows = false;  // `weir reset` has asked for truncate events

@@ -4,6 +4,7 @@
 
 #include "base/text/utf8.hpp"
 #include "base/time/clock.hpp"
+#include "connectors/mysql/source/findings.hpp"
 #include "connectors/mysql/source/resume.hpp"
 
 namespace weir::connectors::mysql {
@@ -12,6 +13,7 @@ namespace {
 using std::chrono::milliseconds;
 
 constexpr std::int64_t watch_every_us = 2'000'000;
+constexpr std::int64_t watch_grants_every_us = 10'000'000;
 // A stream without captured changes must not keep the host from committing or stopping.
 constexpr std::int64_t fill_us_max = 100'000;
 
@@ -87,6 +89,22 @@ result<> stream_run::watch_gtids() {
     return {};
 }
 
+// The next connection adds the tables that a new grant shows. Only a new session has that grant.
+result<> stream_run::watch_grants() {
+    if (!task_.may_hide_tables || task_.now_us - grants_watched_us_ < watch_grants_every_us)
+        return {};
+    grants_watched_us_ = task_.now_us;
+    const auto server =
+        session::open(task_.settings.login, task_.server->address(), binlog_feed::silence_max);
+    const auto captured = server ? list_captured(**server, task_.settings) : pass(server);
+    if (!captured) return pass(captured);
+    for (const auto& each : *captured) {
+        if (task_.tables.find_known(each.name) == nullptr)
+            return fail("table " + each.name.text() + " has become visible", error_kind::temporary);
+    }
+    return {};
+}
+
 result<> stream_run::watch_server() {
     if (task_.now_us - watched_us_ < watch_every_us) return {};
     watched_us_ = task_.now_us;
@@ -96,6 +114,7 @@ result<> stream_run::watch_server() {
     if (stream_.committed() == nullptr) {
         if (auto settled = cascades_.settle(stream_.place()); !settled) return settled;
     }
+    if (auto watched = watch_grants(); !watched) return watched;
     auto replica = read_replica_state(*task_.server);
     if (!replica) return pass(replica);
     if (const auto known = task_.facts.unlogged_progress(); known && *known != replica->progress)

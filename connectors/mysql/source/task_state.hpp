@@ -35,6 +35,7 @@ struct task_state {
     std::vector<std::string> rule_problems = {};
     std::map<table_name, std::string> key_problems = {};
     std::string cascade_problem = {};
+    bool may_hide_tables = false;  // the user's grants do not cover the option `tables`
 
     event_origin origin = {};
     std::unique_ptr<cdc::event_writer> writer = {};

@@ -206,6 +206,30 @@ void cascade_watch::follow_constraints(const table_name& child, const statement&
     store_keys(child, std::move(keys));
 }
 
+void cascade_watch::report_unknown_keys(const statement& parsed) {
+    if (task_.facts.logs_cascades()) return;
+    std::set<table_name> children;
+    const auto add_children = [&](const table_name& parent) {
+        for (const auto& each : graph_.after_delete(parent))
+            children.insert(each.table);
+        for (const auto& each : graph_.after_update(parent, nullptr))
+            children.insert(each.table);
+    };
+    if (!parsed.dropped_constraints.empty()) {
+        children.insert(parsed.tables.front());
+        add_children(parsed.tables.front());
+    }
+    for (const auto& [former, name] : parsed.renames)
+        add_children(name);
+    for (const auto& each : children) {
+        if (auto* table = task_.tables.find(each); table != nullptr && table->has_records)
+            events_.note_difference(*table,
+                                    "may have changed without events, by a foreign key that was "
+                                    "dropped, or whose parent was renamed, before Weir took over",
+                                    true);
+    }
+}
+
 void cascade_watch::act(std::span<const cascade_graph::effect> effects, const table_name& parent) {
     for (const auto& each : effects) {
         auto* table = task_.tables.find(each.table);
@@ -220,7 +244,8 @@ void cascade_watch::act(std::span<const cascade_graph::effect> effects, const ta
                                     "may have changed without events: its foreign key " +
                                         (each.constraint.empty() ? "" : each.constraint + " ") +
                                         "cascades a change of " + parent.text() +
-                                        ", which the binlog omits. Set on_cascade = \"reread\"",
+                                        ", which the binlog omits. To follow later cascades, set "
+                                        "on_cascade = \"reread\"",
                                     true);
         }
     }

@@ -5,6 +5,7 @@
 
 #include "base/text/ascii.hpp"
 #include "base/text/utf8.hpp"
+#include "connectors/mysql/server/catalog.hpp"
 #include "connectors/mysql/tables/definition.hpp"
 #include "connectors/mysql/tables/key_effects.hpp"
 
@@ -101,9 +102,9 @@ result<> ddl_follower::complete_effects(statement& parsed) const {
     const auto* table = shadowed != nullptr ? shadowed : task_.tables.find(parsed.tables.front());
     if (table == nullptr) return {};
     if (shadowed != nullptr) {
-        const auto is_narrowed = may_narrow_unique_key(*task_.server, table->name, parsed);
-        if (!is_narrowed) return pass(is_narrowed);
-        parsed.may_drop_rows |= *is_narrowed;
+        const auto may_violate = may_violate_constraint(*task_.server, table->name, parsed);
+        if (!may_violate) return pass(may_violate);
+        parsed.may_drop_rows |= *may_violate;
     }
     const auto effect = effect_on_generated_columns(*task_.server, *table, key_of(*table), parsed);
     if (!effect) return pass(effect);
@@ -157,10 +158,10 @@ void ddl_follower::apply(const statement& parsed) {
                 keep_rules(*giver, parsed.tables[1 - index]);
         }
     }
-    rename(parsed.renames);
+    rename(parsed);
 }
 
-result<> ddl_follower::optimize(const statement& parsed) {
+result<> ddl_follower::rebuild(const statement& parsed) {
     for (const auto& name : parsed.tables) {
         auto* table = task_.tables.find(name);
         if (table == nullptr) continue;
@@ -168,6 +169,11 @@ result<> ddl_follower::optimize(const statement& parsed) {
             effect_on_generated_columns(*task_.server, *table, key_of(*table), parsed);
         if (!effect) return pass(effect);
         if (*effect != row_effect::none) events_.repair(*table, *effect, "was rebuilt");
+        if (parsed.effect == row_effect::none) continue;
+        // InnoDB ignores REPAIR TABLE.
+        const auto now = describe_table(*task_.server, name);
+        if (!now && now.error().kind == error_kind::temporary) return pass(now);
+        if (!now || !now->is_innodb) events_.repair(*table, parsed.effect, "was repaired");
     }
     return {};
 }
@@ -226,6 +232,8 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
     auto& table = task_.tables.entry(name);
     // All rows of a new table are in the stream.
     if (!table.is_present || !parsed.may_exist) {
+        // A takeover has assumed records for each table of the catalog, which is ahead.
+        if (table.is_present && !table.definition && !parsed.may_replace) table.has_records = false;
         events_.renew(table, read_kind::definition);
         table.hidden_columns.clear();
         if (model != nullptr) keep_rules(*model, name);
@@ -284,11 +292,11 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
     note_altered(*table, has_other_keys ? row_effect::replaces_rows : parsed.effect, "was altered");
 }
 
-void ddl_follower::rename(std::span<const std::pair<table_name, table_name>> renames) {
+void ddl_follower::rename(const statement& parsed) {
     // By its name after the statement: each table's state before it.
     std::map<table_name, table_state> moved;
     std::set<table_name> vacated;
-    for (const auto& [former, name] : renames) {
+    for (const auto& [former, name] : parsed.renames) {
         auto earlier = moved.extract(former);
         const auto* known = task_.tables.find_known(former);
         if (!earlier) vacated.insert(former);
@@ -298,6 +306,11 @@ void ddl_follower::rename(std::span<const std::pair<table_name, table_name>> ren
     }
     for (const auto& name : vacated) {
         if (moved.contains(name)) continue;
+        // The read of its definition shows whether the table is gone.
+        if (auto* table = task_.tables.find(name); table != nullptr && parsed.may_be_temporary) {
+            note_altered(*table, row_effect::none, "");
+            continue;
+        }
         // A copy needs the table no more if it gets the rows under their new name.
         const bool is_followed = std::ranges::any_of(moved, [&](const auto& each) {
             return each.second.name == name && task_.settings.captures(each.first);

@@ -1,5 +1,5 @@
 // ddl_follower: applies a statement of the binlog to the tables' states. Only resolve() and
-// optimize() ask the server.
+// rebuild() ask the server.
 #pragma once
 
 #include "connectors/mysql/tables/table_events.hpp"
@@ -13,9 +13,9 @@ class ddl_follower {
     // Spells the statement's names as the server stores them, and completes its effects.
     result<> resolve(statement& parsed) const;
     result<> resolve(table_name& name) const;
-    // For any resolved DDL but TRUNCATE and OPTIMIZE.
+    // For any resolved DDL but TRUNCATE, OPTIMIZE and REPAIR.
     void apply(const statement& parsed);
-    result<> optimize(const statement& parsed);
+    result<> rebuild(const statement& parsed);
 
   private:
     result<std::string> lower_case(const std::string& name) const;
@@ -26,7 +26,7 @@ class ddl_follower {
     std::vector<std::uint16_t> key_of(const table_state& table) const;
     void create(const table_name& name, const statement& parsed);
     void alter(const table_name& name, const statement& parsed);
-    void rename(std::span<const std::pair<table_name, table_name>> renames);
+    void rename(const statement& parsed);
     void take_name(const table_name& name, const table_state& former);
     void keep_rules(const table_state& former, const table_name& name);
     void note_clear_values(const table_state& table, const std::string& column,

@@ -6,6 +6,7 @@
 #include "base/json/value.hpp"
 #include "base/text/ascii.hpp"
 #include "base/text/lists.hpp"
+#include "base/text/utf8.hpp"
 #include "connect/cdc/events/record_names.hpp"
 #include "connect/cdc/rules/hashing.hpp"
 #include "connectors/mysql/values/relation_of.hpp"
@@ -15,14 +16,27 @@ namespace {
 
 constexpr std::size_t former_columns_max = 1000;
 
+// The labels of information_schema have one or more ? for a character beyond U+FFFF.
+std::string as_in_catalog(std::string_view label) {
+    std::string out;
+    while (!label.empty()) {
+        const auto size = base::front_sequence(label).size;
+        if (size < 4 && label.front() != '?')
+            out += label.substr(0, size);
+        else if (!out.ends_with('?'))
+            out += '?';
+        label.remove_prefix(size);
+    }
+    return out;
+}
+
 // Whether each value of the first type is the same in a record of the second.
 bool keeps_values(const column_definition& before, const column_definition& now) {
     if (before.kind != now.kind || (now.is_padded && !before.is_padded)) return false;
     if (before.charset != now.charset && now.charset != "utf8mb4") return false;
-    // The labels of information_schema have ? for a character beyond U+FFFF, so they may differ.
     const auto stays = [&](const std::string& label) {
-        return std::ranges::count(now.labels, label) > 0 || label.contains('?') ||
-               label.find_first_of("\xf0\xf1\xf2\xf3\xf4") != label.npos;
+        return std::ranges::count(now.labels, label) > 0 ||
+               std::ranges::count(now.labels, as_in_catalog(label), as_in_catalog) > 0;
     };
     if (!std::ranges::all_of(before.labels, stays)) return false;
     if (now.kind == column_kind::text)
@@ -33,12 +47,18 @@ bool keeps_values(const column_definition& before, const column_definition& now)
     return before.has_type_of(now);
 }
 
+// With PAD_CHAR_TO_FULL_LENGTH, a CHAR keeps its padding when it becomes a VARCHAR.
+bool keeps_key_values(const column_definition& before, const column_definition& now) {
+    return keeps_values(before, now) && before.is_padded == now.is_padded &&
+           (now.is_nullable || !before.is_nullable);
+}
+
 bool has_same_key(const table_state& table, const table_definition& next) {
     const auto& before = *table.definition;
     return std::ranges::equal(before.key, next.key, [&](auto one, auto other) {
         const auto& column = next.columns[other];
         return before.columns[one].name == column.name &&
-               keeps_values(before.columns[one], column) &&
+               keeps_key_values(before.columns[one], column) &&
                table.numbers.contains(base::lower(column.name));
     });
 }
@@ -121,8 +141,7 @@ bool keeps_columns(const table_state& table, std::span<const std::uint16_t> colu
     return std::ranges::all_of(columns, [&](auto index) {
         const auto& before = table.definition->columns[index];
         const auto now = std::ranges::find(next.columns, before.name, &column_definition::name);
-        return now != next.columns.end() && keeps_values(before, *now) &&
-               (now->is_nullable || !before.is_nullable) &&
+        return now != next.columns.end() && keeps_key_values(before, *now) &&
                table.numbers.contains(base::lower(before.name));
     });
 }

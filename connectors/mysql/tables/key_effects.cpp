@@ -62,9 +62,14 @@ result<bool> has_computed_index(session& server, const table_name& name,
     });
 }
 
-bool depends_on_time_zone(const generated_column& generated, const table_state& table) {
+// By time_zone, div_precision_increment, lc_time_names, default_week_format or
+// block_encryption_mode.
+bool depends_on_session(const generated_column& generated, const table_state& table) {
+    constexpr std::string_view operations[] = {
+        "from_unixtime(", "unix_timestamp(", " / ",   "date_format(",
+        "monthname(",     "dayname(",        "week(", "aes_"};
     const auto expression = base::lower(generated.expression);
-    if (expression.contains("from_unixtime(") || expression.contains("unix_timestamp("))
+    if (std::ranges::any_of(operations, [&](auto each) { return expression.contains(each); }))
         return true;
     return table.definition &&
            std::ranges::any_of(table.definition->columns, [&](const auto& each) {
@@ -106,9 +111,12 @@ result<row_effect> effect_on_generated_columns(session& server, const table_stat
     const auto generated = list_generated_columns(server, table.name);
     if (!generated) return pass(generated);
     const bool changes_inputs = !parsed.modified_columns.empty() || parsed.converts_text;
+    // A stored column may be computed from another generated one.
+    const bool is_unstable = std::ranges::any_of(
+        *generated, [&](const auto& each) { return depends_on_session(each, table); });
     auto out = row_effect::none;
     for (const auto& each : *generated) {
-        if (!changes_inputs && !(each.is_stored && depends_on_time_zone(each, table))) continue;
+        if (!changes_inputs && !(each.is_stored && is_unstable)) continue;
         const auto is_same = [&](std::size_t index) {
             return table.definition->columns[index].name == each.name;
         };
@@ -118,8 +126,8 @@ result<row_effect> effect_on_generated_columns(session& server, const table_stat
     return out;
 }
 
-result<bool> may_narrow_unique_key(session& server, const table_name& name,
-                                   const statement& parsed) {
+result<bool> may_violate_constraint(session& server, const table_name& name,
+                                    const statement& parsed) {
     if (parsed.dropped_columns.empty() && parsed.modified_columns.empty()) return false;
     const auto now = describe_table(server, name);
     if (!now) return now.error().kind == error_kind::temporary ? pass(now) : result<bool>(true);
@@ -132,7 +140,11 @@ result<bool> may_narrow_unique_key(session& server, const table_name& name,
     if (std::ranges::any_of(parsed.modified_columns, merges) ||
         std::ranges::any_of(parsed.dropped_columns, shortens))
         return true;
-    return parsed.modified_columns.empty() ? false : has_computed_index(server, name, *now);
+    if (parsed.modified_columns.empty()) return false;
+    const auto is_computed = has_computed_index(server, name, *now);
+    if (!is_computed || *is_computed || !parsed.sets_text_type) return is_computed;
+    // A value that is cut off may violate it.
+    return has_check_constraint(server, name);
 }
 
 }  // namespace weir::connectors::mysql

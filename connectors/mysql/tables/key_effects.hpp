@@ -15,13 +15,13 @@ bool modifies_key(const table_state& table, key_columns key, const statement& pa
 // Whether rows may get other keys, even if the key's types look the same afterwards.
 bool renews_keys(const table_state& table, key_columns key, const statement& parsed);
 // A generated column changes with the columns that it is computed from. A stored one also changes
-// if the table is rebuilt in a session with another time zone.
+// if the table is rebuilt in a session with other settings, such as the time zone.
 result<row_effect> effect_on_generated_columns(session& server, const table_state& table,
                                                key_columns key, const statement& parsed);
 
-// Whether rows of the table may be duplicates in a copy that the statement has altered. The tools
-// for online schema changes drop such rows.
-result<bool> may_narrow_unique_key(session& server, const table_name& name,
-                                   const statement& parsed);
+// Whether rows of the table may violate its constraints in a copy that the statement has altered.
+// The tools for online schema changes drop such rows.
+result<bool> may_violate_constraint(session& server, const table_name& name,
+                                    const statement& parsed);
 
 }  // namespace weir::connectors::mysql

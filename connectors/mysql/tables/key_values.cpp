@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "base/text/lists.hpp"
 #include "connectors/mysql/values/cell_text.hpp"
 
 namespace weir::connectors::mysql {
@@ -20,6 +21,15 @@ bool has_microseconds(std::string_view time) {
     return point != time.npos && time.find_first_of("123456789", point + 4) != time.npos;
 }
 
+bool has_repeated_label(const column_definition& column, std::string_view value) {
+    const auto is_repeated = [&](std::string_view label) {
+        return std::ranges::count(column.labels, label) > 1;
+    };
+    return column.kind == column_kind::set
+               ? std::ranges::any_of(base::split(value, ','), is_repeated)
+               : is_repeated(value);
+}
+
 }  // namespace
 
 std::string_view ambiguity_of(const column_definition& column, std::string_view value,
@@ -27,6 +37,7 @@ std::string_view ambiguity_of(const column_definition& column, std::string_view 
     using enum column_kind;
     if (column.kind == set && std::ranges::count(column.labels, "") > 0)
         return "a SET with an empty label; rename that label";
+    if (has_repeated_label(column, value)) return "a label that its type lists twice; remove one";
     if (options.format == cdc::event_format::exact) return {};
     if (column.kind == decimal && options.values.decimal == cdc::decimal_mode::as_double &&
         significant_digits(value) > std::numeric_limits<double>::digits10)

@@ -34,7 +34,7 @@ std::string_view difference_in(connect::data::caveat of, std::string_view operat
                    "cast it to numeric to accept that";
         case caveat::other_type:
         case caveat::bit_string:
-            if (only_passes) return {};
+            if (only_passes || operation.starts_with("(bits to ")) return {};
             if (operation == cast_to_number)
                 return "is cast from its text in the record; if it is a bit string, its digits "
                        "count as decimal, and not as binary as in Postgres";
