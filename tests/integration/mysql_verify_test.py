@@ -220,6 +220,26 @@ def a_table_that_the_user_cannot_see_may_still_exist(shop):
 
 
 @full_scenario
+def cutover_keeps_implicit_defaults_and_orders_its_advice(shop):
+    shop.source("""create table owners(id int primary key, code int unique);
+        create table items(id int primary key, e enum('x', 'y') not null, at datetime default now(),
+            owner int, foreign key (owner) references owners(code))""")
+    shop.start_copy("items", "owners")
+    text = verb(shop, "cutover", 0)
+    shop.target("".join(line.split("run: ")[1] for line in text.splitlines() if "run: " in line))
+    assert shop.target("""insert into shop.items(id) values (1)
+        returning e, at = date_trunc('second', localtimestamp)""") == [("x", True)]
+    assert "date_trunc('second'" in text, text
+
+
+@full_scenario
+def cutover_does_not_guess_the_text_of_the_time(shop):
+    shop.source("create table items(id int primary key, at varchar(40) default (now()))")
+    shop.start_copy("items")
+    assert "column at lacks the source's default" in verb(shop, "cutover", 1)
+
+
+@full_scenario
 def compares_iceberg_tables(shop):
     if not os.path.exists(os.path.join(os.path.dirname(WEIR), "connectors/iceberg.so")):
         return

@@ -20,6 +20,7 @@ namespace server_code {
 enum : unsigned {
     no_such_database = 1049,
     table_denied = 1142,
+    column_denied = 1143,
     no_such_table = 1146,
     privilege_denied = 1227,
     binlog_unreadable = 1236,

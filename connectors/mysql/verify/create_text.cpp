@@ -79,7 +79,12 @@ class create_reader {
     void read_default(const column_definition& column, tree& into) {
         if (tokens_.is("null")) return;
         if (tokens_.is("current_timestamp")) {
-            if (column.kind == column_kind::datetime)
+            // MariaDB also accepts it for text and numbers, which have its own notation.
+            const bool is_local =
+                column.kind == column_kind::datetime || column.kind == column_kind::date;
+            if (!is_local && column.kind != column_kind::timestamp)
+                return into.set("expression", "default");
+            if (is_local)
                 remarks_.push_back("the default of column " + column.name +
                                    " depends on the session's time zone; set Postgres's TimeZone "
                                    "to the time_zone of your application's MySQL sessions");
@@ -119,6 +124,14 @@ class create_reader {
                 tokens_.take();
             }
         }
+        // Without a default, an ENUM that is NOT NULL gets its first label.
+        const bool has_implicit_default = column->kind == column_kind::enumeration &&
+                                          !column->is_nullable && !column->labels.empty() &&
+                                          out["default"].is_null() && out["expression"].is_null();
+        if (has_implicit_default && column->labels.front().contains('?'))
+            out.set("expression", "default");
+        else if (has_implicit_default)
+            out.set("default", column->labels.front());
         if (!column->labels.empty())
             remarks_.push_back("column " + name + " is an ENUM or SET only in the source");
         columns_.push_back(std::move(out));

@@ -15,10 +15,15 @@ constexpr unsigned lock_wait_timeout_code = 1205;
 
 // Returns a sentence, or nothing if no transaction has written to one of the tables.
 result<std::string> find_writer(session& server, const std::vector<table_name>& tables) {
-    // This needs the privilege PROCESS, and does not say which tables are written.
-    const auto open =
-        server.query("SELECT 1 FROM information_schema.INNODB_TRX WHERE trx_rows_modified > 0");
-    if (open && open->empty()) return "";
+    // This needs the privilege PROCESS, and does not say which tables are written. The list is
+    // outdated while others poll it, and then lacks this session's transaction.
+    if (auto begun = server.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT"); !begun)
+        return pass(begun);
+    const auto idle = server.query(
+        "SELECT 1 FROM information_schema.INNODB_TRX HAVING SUM(trx_rows_modified > 0) = 0 AND "
+        "SUM(trx_mysql_thread_id = CONNECTION_ID()) > 0");
+    if (auto ended = server.execute("COMMIT"); !ended) return pass(ended);
+    if (idle && !idle->empty()) return "";
     auto done = server.execute("SET SESSION innodb_lock_wait_timeout = 1");
     for (const auto& each : tables) {
         // A locking read waits for a written row. At this level, it releases each row that it

@@ -179,7 +179,12 @@ class provided_tables final : public sdk::table_provider {
     result<tree> add_table(const table_state& state) {
         const auto& name = state.name;
         auto& scan = scans_.emplace_back();
-        auto table = describe_table(*server_, name);
+        // information_schema would omit the columns that the user may not read.
+        const auto readable = server_->execute("SELECT * FROM " + quoted_name(name) + " LIMIT 0");
+        const bool is_denied = !readable && (readable.error().code == server_code::table_denied ||
+                                             readable.error().code == server_code::column_denied);
+        auto table = is_denied ? fail("the source's user may not read all of its columns")
+                               : describe_table(*server_, name);
         if (table && table->definition.columns.empty())
             table = fail("it was dropped, or the source's user may not read it");
         auto charsets = table ? charsets_of(table->definition, charsets_, *server_) : pass(table);

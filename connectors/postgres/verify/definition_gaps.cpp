@@ -11,6 +11,13 @@ std::string column_list(const std::vector<std::string>& names) {
     return "(" + base::join(names, ", ", connection::identifier) + ")";
 }
 
+// Postgres would round the time to the column's precision, and so could store a later one.
+std::string current_time_sql(std::string_view type) {
+    if (type.starts_with("timestamp(0)")) return "date_trunc('second', CURRENT_TIMESTAMP)";
+    if (type.starts_with("timestamp(3)")) return "date_trunc('milliseconds', CURRENT_TIMESTAMP)";
+    return "CURRENT_TIMESTAMP";
+}
+
 class gap_finder {
   public:
     using tree = base::json::value;
@@ -59,7 +66,7 @@ class gap_finder {
         if (!source["default"].is_string() && !source["defaults_to_now"].is_true()) return;
         const auto value = source["default"].is_string()
                                ? connection::literal(source["default"].string())
-                               : "CURRENT_TIMESTAMP";
+                               : current_time_sql(copy->type);
         out_.push_back({remedy::automatic, "give column " + name + " the default " + value,
                         alter + " SET DEFAULT " + value + ";"});
     }
@@ -135,7 +142,8 @@ class gap_finder {
                         alter_ + "ADD FOREIGN KEY " + column_list(columns) + " REFERENCES " +
                             copied->quoted() + " " + column_list(columns_in(source["referenced"])) +
                             " ON DELETE " + text("on_delete") + " ON UPDATE " + text("on_update") +
-                            ";"});
+                            ";",
+                        true});
     }
 
     const copy_definition& copy_;

@@ -36,8 +36,9 @@ struct definition_gap {
         optional,
     };
     remedy needs;
-    std::string text;      // for `automatic`, what the statements do
-    std::string sql = {};  // empty: only the user can write it
+    std::string text;            // for `automatic`, what the statements do
+    std::string sql = {};        // empty: only the user can write it
+    bool needs_indexes = false;  // of other tables, so it must follow their statements
 };
 
 struct target_names {

@@ -118,6 +118,7 @@ database_result<void> provided_cutover::end() {
         }
         return std::nullopt;
     };
+    std::vector<std::pair<const sourced_table*, definition_gap>> later;
     for (std::size_t index = 0; index < source_.tables.size(); ++index) {
         const auto& table = source_.tables[index];
         const auto copy = read_copy(copy_name_of(table, servers_.sink));
@@ -126,9 +127,15 @@ database_result<void> provided_cutover::end() {
         const target_names names = {
             [&](std::string_view column) { return servers_.sink.stored_name(column); }, copy_of};
         const auto& definition = servers_.provider->tables()[index]["definition"];
-        for (const auto& each : find_gaps(definition, *copy, names))
-            close_gap(table, each);
+        for (auto& each : find_gaps(definition, *copy, names)) {
+            if (each.needs_indexes)
+                later.emplace_back(&table, std::move(each));
+            else
+                close_gap(table, each);
+        }
     }
+    for (const auto& [table, gap] : later)
+        close_gap(*table, gap);
     for (const auto& each : servers_.provider->description["cutover"]["remarks"].items())
         report_general(servers_.host, "note", std::string(each.string()));
     return {};
