@@ -293,60 +293,6 @@ def bytes_that_become_a_uuid_later_are_still_bytes(shop):
     shop.expect("select u::text from shop.items", *shop.source("select u from items"))
 
 
-def set_gtid_modes(shop, *modes):
-    for each in modes:
-        shop.source(f"set global gtid_mode = {each}")
-
-
-def without_gtids(shop, statement):
-    shop.settle()
-    shop.weir.stop()
-    set_gtid_modes(shop, "ON_PERMISSIVE", "OFF_PERMISSIVE", "OFF")
-    shop.source(statement)
-    set_gtid_modes(shop, "OFF_PERMISSIVE", "ON_PERMISSIVE", "ON")
-
-
-@scenario
-@mysql_only
-def transactions_without_gtids_are_a_gap(shop):
-    shop.use_own_server()
-    shop.source(ITEMS)
-    shop.start_copy("items")
-    for change in "do 1", "delete from items where id = 1":
-        without_gtids(shop, change)
-        shop.run()
-    shop.stops("gtid_mode was not ON", "on_gap")
-    shop.capture["on_gap"] = "resnapshot"
-    shop.restart()
-    shop.equal("items")
-    without_gtids(shop, "create database other")
-    shop.source("insert into items(id) values (7)")
-    shop.capture["on_gap"] = "accept"
-    shop.run()
-    shop.equal("items")
-    del shop.capture["on_gap"]
-    shop.restart()
-    shop.apply("items", "insert into items(id) values (8)")
-
-
-@scenario
-@mysql_only
-def a_gap_without_gtids_outlasts_a_restart(shop):
-    shop.use_own_server()
-    shop.source(ITEMS)
-    shop.start_copy("items")
-    set_gtid_modes(shop, "ON_PERMISSIVE", "OFF_PERMISSIVE")
-    newest = shop.source("show binary logs")[-1][0]
-    shop.until(lambda: last_position(shop, "binlog")["reached"]["file"] == newest,
-               "the position is in the file without GTIDs")
-    shop.may_fail.add("shop")
-    shop.source("delete from items where id = 1")
-    shop.stops("on_gap")
-    set_gtid_modes(shop, "ON_PERMISSIVE", "ON")
-    shop.restart()
-    shop.stops("gtid_mode was not ON")
-
-
 @scenario
 @mysql_only
 def an_added_table_gets_a_commit_that_is_under_way(shop):
@@ -472,30 +418,81 @@ def repair_table_may_drop_rows_except_in_innodb(shop):
     assert shop.events("old", "t") and not shop.events("items", "t")
 
 
-@scenario
-def a_table_is_read_once_the_user_may_see_it(shop):
-    shop.use_own_server()
-    shop.source(ITEMS + "revoke select on *.* from weir; grant select on shop.marks to weir")
-    shop.start_copy()
-    shop.settle()
-    shop.source("grant select on *.* to weir")
-    shop.equal("items")
-
-
-@scenario
-def a_takeover_reports_a_key_that_its_backlog_drops(shop):
-    shop.source(FAMILY)
+def binlog_end(shop):
     status = "master" if shop.server.version in ("mariadb", "8.0") else "binary log"
     file, offset = shop.source(f"show {status} status")[0][:2]
-    shop.source("""create table fresh(id int primary key); insert into fresh values (1);
-        delete from parents where id = 1; alter table children drop foreign key belongs""")
-    shop.capture = {"format": "debezium", "start_offsets": json.dumps(
-        [{"partition": {"server": "shop"}, "offset": {"file": file, "pos": offset}}])}
+    return [{"partition": {"server": "shop"}, "offset": {"file": file, "pos": offset}}]
+
+
+def take_over(shop, backlog):
+    shop.source(FAMILY)
+    shop.capture = {"format": "debezium", "start_offsets": json.dumps(binlog_end(shop))}
+    shop.source(backlog)
     shop.run()
     shop.settle()
     if not logs_cascades(shop):
         shop.reports("shop.children", "before Weir took over")
+
+
+@scenario
+def a_takeover_reports_a_key_that_its_backlog_drops(shop):
+    take_over(shop, """create table fresh(id int primary key); insert into fresh values (1);
+        delete from parents where id = 1; alter table children drop foreign key belongs""")
     assert shop.ids("fresh", "c") == [1] and "shop.fresh" not in shop.source_problems()
+
+
+@scenario
+def a_takeover_reports_a_parents_renamed_column(shop):
+    take_over(shop, """update parents set id = 7 where id = 1;
+        alter table parents rename column id to code""")
+
+
+@scenario
+def an_earlier_offset_reports_a_key_that_is_gone(shop):
+    shop.source(FAMILY)
+    shop.start_copy("children")
+    offsets = binlog_end(shop)
+    shop.source("alter table children drop foreign key belongs")
+    shop.settle()
+    shop.weir.ask("PUT", "/connectors/shop/stop")
+    shop.until(lambda: shop.weir.state("shop") == "STOPPED", "the source stops")
+    shop.weir.ask("PATCH", "/connectors/shop/offsets", {"offsets": offsets})
+    shop.weir.ask("PUT", "/connectors/shop/resume")
+    shop.settle()
+    if not logs_cascades(shop):
+        shop.reports("shop.children", "before Weir took over")
+
+
+@scenario
+def a_procedure_rotates_a_table(shop):
+    """After its DROP, the server marks the statements like those on temporary tables."""
+    shop.source(ITEMS + """create procedure rotate() begin drop table if exists archive;
+        rename table items to archive; create table if not exists items like archive; end""")
+    after_backlog(shop, "call rotate(); insert into items(id) values (9)", "items")
+
+
+@scenario
+def a_repair_counts_if_the_table_becomes_innodb_later(shop):
+    shop.source("create table old(id int primary key) engine = myisam; insert into old values (1)")
+    after_backlog(shop, "repair table old; alter table old engine = innodb", "old")
+    assert shop.events("old", "t")
+
+
+@scenario
+def a_key_with_another_emoji_leaves_no_row(shop):
+    shop.source("create table a(e enum('a', '😀') primary key); insert into a values (1), (2)")
+    after_backlog(shop, "set sql_mode = ''; alter table a modify e enum('a', '😂')", "a")
+
+
+@scenario
+@mysql_only
+def a_rebuild_computes_a_column_with_padding(shop):
+    shop.source("""create table items(id int primary key, c char(5),
+        n int as (char_length(c)) stored); insert into items(id, c) values (1, 'a')""")
+    shop.start_copy("items")
+    shop.source("""set sql_mode = 'PAD_CHAR_TO_FULL_LENGTH';
+        alter table items add index(n), algorithm = copy""")
+    shop.expect("select n from shop.items", 5)
 
 
 main()

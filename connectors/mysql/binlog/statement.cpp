@@ -133,6 +133,7 @@ void read_alter_clause(token_reader& tokens, statement& into) {
     // Table options need no commas between them.
     if (auto options = tokens;
         !tokens.is("alter order") && options.find("engine ,") && options.accept("engine")) {
+        into.sets_engine = true;
         options.accept("=");
         if (!base::equals_ignoring_case(options.peek().text, "innodb"))
             raise_effect(into, row_effect::replaces_rows);

@@ -59,7 +59,8 @@ struct statement {
     row_effect effect = row_effect::none;
     bool may_exist = false;    // CREATE TABLE IF NOT EXISTS
     bool may_replace = false;  // CREATE OR REPLACE TABLE
-    bool renumbers = false;    // a column gets AUTO_INCREMENT, which replaces a 0
+    bool sets_engine = false;
+    bool renumbers = false;  // a column gets AUTO_INCREMENT, which replaces a 0
     std::vector<cascading_key> foreign_keys = {};
     bool may_be_temporary = false;   // a temporary table may hide the named one
     bool is_strict = true;           // by its sql_mode, so it fails if a value does not fit

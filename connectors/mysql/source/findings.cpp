@@ -92,30 +92,37 @@ void check_pattern(session& server, const cdc::table_filter::entry& entry,
     const auto dot = std::min(text.find('.'), text.size());
     const table_name name = {text.substr(0, dot), text.substr(std::min(dot + 1, text.size()))};
     const bool names_table = !name.table.empty() && is_literal(name.table);
+    // A grant may cover a pattern of databases.
+    const bool names_database = is_literal(name.database);
+    auto database = name.database;
+    std::erase(database, '*');
+    if (!names_database) database += "weir probe";
     const auto probe =
-        is_literal(name.database)
+        is_literal(database)
             ? server.execute(
                   "SELECT 1 FROM " +
-                  quoted_name(table_name{name.database, names_table ? name.table : "weir probe"}) +
+                  quoted_name(table_name{database, names_table ? name.table : "weir probe"}) +
                   " LIMIT 0")
             : result<>();
     const bool is_denied = !probe && probe.error().code == server_code::table_denied;
-    const auto remedy =
-        "Run: GRANT SELECT ON " + quoted_name(name.database) + ".* TO " + account + ";";
+    const auto remedy = "Run: GRANT SELECT ON " + (names_database ? quoted_name(database) : "*") +
+                        ".* TO " + account + ";";
     if (matches_any(entry, captured)) {
-        if (is_denied && !names_table)
-            into.push_back({.text = "the user may read only some tables of " + name.database +
+        if (is_denied && !(names_database && names_table))
+            into.push_back({.text = "the user may read only some tables of " +
+                                    (names_database ? database : text) +
                                     ", so the snapshot lacks the others. " + remedy,
                             .option = "tables",
                             .hides_tables = true});
-    } else if (is_denied) {
+    } else if (is_denied && names_database) {
         into.push_back({.is = severity::stops_new_source,
                         .text = "the user may not read " + text + ". " + remedy,
                         .option = "tables",
                         .hides_tables = true});
     } else {
-        into.push_back(
-            {severity::warning, text + " matches no table that the user can see", "tables"});
+        into.push_back({.text = text + " matches no table that the user can see",
+                        .option = "tables",
+                        .hides_tables = is_denied});
     }
 }
 

@@ -339,7 +339,7 @@ void opening::survey() {
         if (table.is_present) follow_earlier_start(table);
     }
     const bool is_takeover = !starts_over_ && !stored.has_surveyed;
-    if (is_takeover) stored.taken_at = task_.facts.end;
+    if (!starts_over_ && (is_takeover || stored.server.empty())) stored.taken_at = task_.facts.end;
     for (const auto& each : captured_) {
         auto& table = task_.tables.entry(each.name);
         table.rows_estimate = each.rows_estimate;

@@ -106,10 +106,8 @@ class settings_reader : cdc::option_reader {
         add_tables("database.include.list", {.of_schema = true}, to);
         add_tables("database.exclude.list", {.of_schema = true, .exclude = true}, to);
         read_table_lists(to);
-        if (out_.login.database.empty() ||
-            !std::ranges::all_of(to.entries(), &cdc::table_filter::entry::exclude))
-            return;
-        if (auto own = pattern("dsn", out_.login.database + ".*", language::glob))
+        if (!std::ranges::all_of(to.entries(), &cdc::table_filter::entry::exclude)) return;
+        if (auto own = pattern("dsn", default_schema_ + ".*", language::glob))
             to.add({std::move(*own)});
     }
 

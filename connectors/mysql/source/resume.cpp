@@ -61,6 +61,7 @@ void skip_to(position& stored, binlog_point next, const server_facts& server) {
     move_to_server(stored, server);
     stored.reached = std::move(next);
     stored.resume.reset();
+    stored.taken_at.reset();
     stored.by_gtid = server.has_gtids();
     stored.history = server.history;
 }

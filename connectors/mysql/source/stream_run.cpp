@@ -99,7 +99,8 @@ result<> stream_run::watch_grants() {
     const auto captured = server ? list_captured(**server, task_.settings) : pass(server);
     if (!captured) return pass(captured);
     for (const auto& each : *captured) {
-        if (task_.tables.find_known(each.name) == nullptr)
+        const auto* known = task_.tables.find_known(each.name);
+        if (known == nullptr || (!known->is_present && !known->is_dropped))
             return fail("table " + each.name.text() + " has become visible", error_kind::temporary);
     }
     return {};

@@ -138,6 +138,14 @@ result<> cascade_watch::load() {
     auto read = read_cascade_graph(*task_.server, task_.settings);
     if (!read) return pass(read);
     graph_ = std::move(*read);
+    // The catalog does not list a child that the user may no longer read.
+    std::vector<table_name> unlisted;
+    for (const auto& [name, table] : task_.tables.all()) {
+        if (table.is_present && !table.foreign_keys.empty() && !graph_.keys().contains(name))
+            unlisted.push_back(name);
+    }
+    if (const auto more = read_keys(*task_.server, std::move(unlisted), graph_); !more)
+        return pass(more);
     return {};
 }
 
@@ -215,17 +223,16 @@ void cascade_watch::report_unknown_keys(const statement& parsed) {
         for (const auto& each : graph_.after_update(parent, nullptr))
             children.insert(each.table);
     };
-    if (!parsed.dropped_constraints.empty()) {
-        children.insert(parsed.tables.front());
+    if (!parsed.dropped_constraints.empty()) children.insert(parsed.tables.front());
+    if (!parsed.dropped_constraints.empty() || !parsed.renamed_columns.empty())
         add_children(parsed.tables.front());
-    }
     for (const auto& [former, name] : parsed.renames)
         add_children(name);
     for (const auto& each : children) {
         if (auto* table = task_.tables.find(each); table != nullptr && table->has_records)
             events_.note_difference(*table,
                                     "may have changed without events, by a foreign key that was "
-                                    "dropped, or whose parent was renamed, before Weir took over",
+                                    "dropped, or whose parent was changed, before Weir took over",
                                     true);
     }
 }

@@ -173,7 +173,8 @@ result<> ddl_follower::rebuild(const statement& parsed) {
         // InnoDB ignores REPAIR TABLE.
         const auto now = describe_table(*task_.server, name);
         if (!now && now.error().kind == error_kind::temporary) return pass(now);
-        if (!now || !now->is_innodb) events_.repair(*table, parsed.effect, "was repaired");
+        table->has_ignored_repair = now && now->is_innodb;
+        if (!table->has_ignored_repair) events_.repair(*table, parsed.effect, "was repaired");
     }
     return {};
 }
@@ -288,8 +289,10 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
     const auto key = key_of(*table);
     const bool hides_key_type =
         modifies_key(*table, key, parsed) && std::exchange(table->is_key_modified, true);
-    const bool has_other_keys = hides_key_type || renews_keys(*table, key, parsed);
-    note_altered(*table, has_other_keys ? row_effect::replaces_rows : parsed.effect, "was altered");
+    // The catalog was ahead, and the table had another engine at its repair.
+    const bool was_repaired = parsed.sets_engine && std::exchange(table->has_ignored_repair, false);
+    const bool replaces_rows = hides_key_type || was_repaired || renews_keys(*table, key, parsed);
+    note_altered(*table, replaces_rows ? row_effect::replaces_rows : parsed.effect, "was altered");
 }
 
 void ddl_follower::rename(const statement& parsed) {
@@ -306,9 +309,9 @@ void ddl_follower::rename(const statement& parsed) {
     }
     for (const auto& name : vacated) {
         if (moved.contains(name)) continue;
-        // The read of its definition shows whether the table is gone.
+        // The read shows whether the table is gone, or another one has its name by then.
         if (auto* table = task_.tables.find(name); table != nullptr && parsed.may_be_temporary) {
-            note_altered(*table, row_effect::none, "");
+            events_.reload(*table, "or a temporary table of that name was renamed");
             continue;
         }
         // A copy needs the table no more if it gets the rows under their new name.

@@ -36,6 +36,11 @@ bool may_merge_values(const described_table& now, const std::string& name,
     return !is_found && now.unique_indexes.size() != 1;
 }
 
+// information_schema shows ? for a character beyond U+FFFF.
+bool is_unclear_label(const std::string& label) {
+    return label.find_first_of("?\xf0\xf1\xf2\xf3\xf4") != label.npos;
+}
+
 bool may_shorten_index(const described_table& now, const std::string& dropped) {
     const auto is_dropped = [&](const std::string& name) {
         return base::equals_ignoring_case(name, dropped);
@@ -62,18 +67,18 @@ result<bool> has_computed_index(session& server, const table_name& name,
     });
 }
 
-// By time_zone, div_precision_increment, lc_time_names, default_week_format or
-// block_encryption_mode.
+// By time_zone, div_precision_increment, lc_time_names, default_week_format,
+// block_encryption_mode, or the sql_mode that pads a CHAR.
 bool depends_on_session(const generated_column& generated, const table_state& table) {
     constexpr std::string_view operations[] = {
-        "from_unixtime(", "unix_timestamp(", " / ",   "date_format(",
-        "monthname(",     "dayname(",        "week(", "aes_"};
+        "from_unixtime(", "unix_timestamp(", " / ",  "date_format(",
+        "monthname(",     "dayname(",        "week", "aes_"};
     const auto expression = base::lower(generated.expression);
     if (std::ranges::any_of(operations, [&](auto each) { return expression.contains(each); }))
         return true;
     return table.definition &&
            std::ranges::any_of(table.definition->columns, [&](const auto& each) {
-               return each.kind == column_kind::timestamp &&
+               return (each.kind == column_kind::timestamp || each.is_padded) &&
                       expression.contains(base::lower(quoted_name(each.name)));
            });
 }
@@ -99,7 +104,9 @@ bool renews_keys(const table_state& table, key_columns key, const statement& par
         const auto& column = table.definition->columns[index];
         const auto kind = column.kind;
         const bool shows_limits =
-            kind == integer || kind == enumeration || (kind == text && !parsed.sets_text_type);
+            kind == integer ||
+            (kind == enumeration && std::ranges::none_of(column.labels, is_unclear_label)) ||
+            (kind == text && !parsed.sets_text_type);
         const bool may_change = kind == float32 || kind == float64 || kind == set ||
                                 (!parsed.is_strict && !shows_limits);
         return may_change && modifies(parsed, column);

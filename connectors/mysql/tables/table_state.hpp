@@ -76,7 +76,8 @@ struct table_state {
     std::vector<std::size_t> required_dates = {};  // columns whose NOT NULL the definition has
     std::string flat_collision = {};               // see cdc::find_flat_collision()
     bool was_truncated = false;
-    std::uint64_t lossy_count = 0;  // grows when records lack characters
+    bool has_ignored_repair = false;  // a REPAIR TABLE, since the catalog showed InnoDB
+    std::uint64_t lossy_count = 0;    // grows when records lack characters
     int unexplained_changes = 0;
     std::int64_t rows_estimate = 0;
 

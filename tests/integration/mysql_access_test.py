@@ -1,0 +1,124 @@
+"""Goal: if grants or gtid_mode keep changes from the source, it catches up or reports that.
+Method: change them on a server of its own, and compare the copy and /health with the server."""
+from mysql_pipeline import FAMILY, ITEMS, logs_cascades, main, mysql_only
+from pipeline_process import weir
+from sync_pair import scenario
+
+ONLY_MARKS = "revoke select on *.* from weir; grant select on shop.marks to weir;"
+
+
+def set_gtid_modes(shop, *modes):
+    for each in modes:
+        shop.source(f"set global gtid_mode = {each}")
+
+
+def without_gtids(shop, statement):
+    shop.settle()
+    shop.weir.stop()
+    set_gtid_modes(shop, "ON_PERMISSIVE", "OFF_PERMISSIVE", "OFF")
+    shop.source(statement)
+    set_gtid_modes(shop, "OFF_PERMISSIVE", "ON_PERMISSIVE", "ON")
+
+
+@scenario
+@mysql_only
+def transactions_without_gtids_are_a_gap(shop):
+    shop.use_own_server()
+    shop.source(ITEMS)
+    shop.start_copy("items")
+    for change in "do 1", "delete from items where id = 1":
+        without_gtids(shop, change)
+        shop.run()
+    shop.stops("gtid_mode was not ON", "on_gap")
+    shop.capture["on_gap"] = "resnapshot"
+    shop.restart()
+    shop.equal("items")
+    without_gtids(shop, "create database other")
+    shop.source("insert into items(id) values (7)")
+    shop.capture["on_gap"] = "accept"
+    shop.run()
+    shop.equal("items")
+    del shop.capture["on_gap"]
+    shop.restart()
+    shop.apply("items", "insert into items(id) values (8)")
+
+
+@scenario
+@mysql_only
+def a_gap_without_gtids_outlasts_a_restart(shop):
+    shop.use_own_server()
+    shop.source(ITEMS)
+    shop.start_copy("items")
+    set_gtid_modes(shop, "ON_PERMISSIVE", "OFF_PERMISSIVE")
+    newest = shop.source("show binary logs")[-1][0]
+    shop.until(lambda: newest in shop.weir.page("/connectors/shop/offsets"),
+               "the position is in the file without GTIDs")
+    shop.may_fail.add("shop")
+    shop.source("delete from items where id = 1")
+    shop.stops("on_gap")
+    set_gtid_modes(shop, "ON_PERMISSIVE", "ON")
+    shop.restart()
+    shop.stops("gtid_mode was not ON")
+
+
+@scenario
+def a_table_is_read_once_the_user_may_see_it(shop):
+    shop.use_own_server()
+    shop.source(ITEMS + ONLY_MARKS)
+    shop.start_copy()
+    shop.settle()
+    shop.source("grant select on *.* to weir")
+    shop.equal("items")
+
+
+@scenario
+def a_database_is_read_once_the_user_may_see_it(shop):
+    server = shop.use_own_server()
+    shop.source(ONLY_MARKS + """grant select on shop.* to weir; create database crm;
+        create table crm.people(id int primary key); insert into crm.people values (1)""")
+    shop.capture = {"dsn": server.dsn(database="")}
+    shop.start_copy()
+    shop.settle()
+    assert "may read only some tables" in shop.weir.log()
+    shop.source("grant select on crm.* to weir")
+    shop.expect("select id from crm.people", 1)
+
+
+@scenario
+def a_table_that_returns_before_its_grant_is_read(shop):
+    shop.use_own_server()
+    shop.source(ITEMS)
+    shop.start_copy("items")
+    shop.capture = {"tables": ["marks"]}
+    shop.restart()
+    shop.source("update items set n = 0;" + ONLY_MARKS)
+    shop.settle()
+    shop.capture = {}
+    shop.restart()
+    shop.settle()
+    shop.source("grant select on *.* to weir")
+    shop.equal("items")
+
+
+@scenario
+def a_child_that_the_user_may_no_longer_read_is_a_problem(shop):
+    shop.use_own_server()
+    shop.source(FAMILY)
+    shop.start_copy("children")
+    shop.source(ONLY_MARKS + "grant select on shop.parents to weir")
+    shop.restart()
+    if not logs_cascades(shop):
+        shop.reports("may not read the foreign keys of shop.children")
+
+
+@scenario
+def verify_needs_all_columns(shop):
+    shop.use_own_server()
+    shop.source(ITEMS)
+    shop.start_copy("items")
+    shop.source(ONLY_MARKS + "grant select(id, n) on shop.items to weir")
+    done = weir("verify", "copy", "--file", shop.weir.file)
+    assert done.returncode == 2 and "all of its columns" in done.stdout, done
+
+
+main()
