@@ -101,6 +101,67 @@ def a_table_that_returns_before_its_grant_is_read(shop):
 
 
 @scenario
+def a_named_table_without_its_grant_is_a_problem(shop):
+    shop.use_own_server()
+    shop.source(ITEMS)
+    shop.start_copy("items")
+    shop.source("drop table items")
+    shop.capture = {"tables": ["marks"]}
+    shop.settle()
+    shop.restart()
+    shop.source(ITEMS + "delete from items where id = 1;" + ONLY_MARKS)
+    shop.settle()
+    shop.capture = {"tables": ["marks", "items"]}
+    shop.restart()
+    shop.reports("may not read shop.items")
+    shop.source("grant select on *.* to weir")
+    shop.equal("items")
+    shop.until(lambda: not shop.source_problems(), "the problem has ended")
+
+
+@scenario
+def cutover_refuses_if_a_pattern_may_match_hidden_tables(shop):
+    def refuses(**capture):
+        shop.capture = capture
+        shop.restart()
+        shop.settle()
+        done = weir("cutover", "copy", "--file", shop.weir.file)
+        return "may read only some tables" in done.stdout + done.stderr
+
+    server = shop.use_own_server()
+    shop.start_copy()
+    if not server.is_mariadb:
+        shop.source("set global partial_revokes = on; revoke select on crm.* from weir")
+        assert refuses(dsn=server.dsn(database=""))
+        shop.source("grant select on crm.* to weir; set global partial_revokes = off")
+    shop.source(ONLY_MARKS)
+    assert refuses(**{"table.include.list": r"shop\..*"})
+    shop.source("grant select on `%op`.* to weir")
+    assert not refuses(tables=["*op.*"])
+
+
+@scenario
+def a_child_with_grants_on_columns_is_a_problem(shop):
+    shop.use_own_server()
+    shop.source(FAMILY + ONLY_MARKS + """grant select on shop.parents to weir;
+        grant select(id, parent) on shop.children to weir""")
+    shop.start_copy("children")
+    if not logs_cascades(shop):
+        shop.reports("may not read the foreign keys of shop.children")
+
+
+@scenario
+def a_parent_that_the_binlog_lacks_is_a_problem(shop):
+    shop.use_own_server("--binlog-do-db=shop")
+    shop.source("""create database crm; create table crm.people(id int primary key);
+        create table notes(id int primary key,
+            foreign key (id) references crm.people(id) on delete cascade)""")
+    shop.start_copy("notes")
+    if not logs_cascades(shop):
+        shop.reports("hides crm.people")
+
+
+@scenario
 def a_child_that_the_user_may_no_longer_read_is_a_problem(shop):
     shop.use_own_server()
     shop.source(FAMILY)

@@ -472,6 +472,37 @@ def a_procedure_rotates_a_table(shop):
 
 
 @scenario
+def a_table_that_a_procedure_renames_keeps_its_copy(shop):
+    shop.source(ITEMS + """create procedure retire() begin drop table if exists archive;
+        rename table items to archive; end""")
+    shop.capture = {"tables": ["items", "marks"]}
+    shop.start_copy("items")
+    shop.source("call retire()")
+    shop.until(lambda: "renamed" in str(shop.events("items", "s")), "the table is gone")
+    assert not shop.events("items", "t")
+
+
+@scenario
+def an_earlier_repair_of_an_innodb_table_does_not_count(shop):
+    shop.source(ITEMS)
+    shop.start_copy("items")
+    for each in "repair table items", "alter table items engine = innodb":
+        shop.source(each)
+        shop.settle()
+    assert not shop.events("items", "t")
+
+
+@scenario
+@mysql_only
+def a_rebuild_rounds_a_computed_time_in_another_way(shop):
+    shop.source("""create table items(id int primary key, t datetime(3), g datetime as (t) stored);
+        insert into items(id, t) values (1, '2024-01-01 00:00:00.9')""")
+    shop.start_copy("items")
+    shop.apply("items", """set sql_mode = 'TIME_TRUNCATE_FRACTIONAL';
+        alter table items add index(g), algorithm = copy""")
+
+
+@scenario
 def a_repair_counts_if_the_table_becomes_innodb_later(shop):
     shop.source("create table old(id int primary key) engine = myisam; insert into old values (1)")
     after_backlog(shop, "repair table old; alter table old engine = innodb", "old")

@@ -152,6 +152,15 @@ result<std::vector<generated_column>> list_generated_columns(session& server,
     return out;
 }
 
+std::vector<std::string> read_grants(session& server) {
+    std::vector<std::string> out;
+    if (const auto rows = server.query("SHOW GRANTS")) {
+        for (const auto& row : *rows)
+            out.push_back(row[0]);
+    }
+    return out;
+}
+
 result<std::vector<table_name>> list_child_tables(session& server) {
     const auto rows = server.query(
         "SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.KEY_COLUMN_USAGE WHERE "

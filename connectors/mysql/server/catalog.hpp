@@ -42,6 +42,9 @@ result<bool> has_check_constraint(session& server, const table_name& name);
 // Whether it is a view, or has a trigger that the user can see.
 result<bool> writes_other_tables(session& server, const table_name& name);
 
+// The user's lines of SHOW GRANTS; none if the query fails.
+std::vector<std::string> read_grants(session& server);
+
 // The tables that have a foreign key.
 result<std::vector<table_name>> list_child_tables(session& server);
 // Empty if the table does not exist.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text/java_hash.hpp"
+#include "base/text/lists.hpp"
 #include "base/text/numbers.hpp"
 
 namespace weir::connectors::mysql {
@@ -89,6 +90,13 @@ bool is_ahead(session& later, session& first) {
 std::string_view server_facts::variable(std::string_view name) const {
     const auto found = variables.find(name);
     return found == variables.end() ? std::string_view() : found->second;
+}
+
+bool server_facts::hides_database(std::string_view name) const {
+    const auto lists = [&](const std::string& names) {
+        return std::ranges::count(base::split(names, ','), name) > 0;
+    };
+    return included_databases.empty() ? lists(ignored_databases) : !lists(included_databases);
 }
 
 bool server_facts::has_file(const std::string& name) const {

@@ -45,6 +45,8 @@ struct server_facts {
     bool has_transactions_of(const server_facts& other) const {
         return is_mariadb ? history.contains(other.history) : end.gtids.contains(other.end.gtids);
     }
+    // By binlog_do_db or binlog_ignore_db.
+    bool hides_database(std::string_view name) const;
     bool has_file(const std::string& name) const;
     // MySQL's server_uuid, or MariaDB's server_id with the name of a Galera node.
     std::string identity() const;

@@ -48,9 +48,6 @@ class setting_checker {
 
 void check_filters(const server_facts& facts, std::span<const catalog_table> captured,
                    std::vector<finding>& into) {
-    const auto lists = [](const std::string& list, const std::string& name) {
-        return std::ranges::count(base::split(list, ','), name) > 0;
-    };
     std::set<std::string> databases;
     for (const auto& each : captured)
         databases.insert(each.name.database);
@@ -61,9 +58,7 @@ void check_filters(const server_facts& facts, std::span<const catalog_table> cap
                             " is set, so the binlog lacks the TRUNCATE and ALTER of a session "
                             "whose default database it hides. Remove it from my.cnf"});
     for (const auto& each : databases) {
-        if (has_includes ? lists(facts.included_databases, each)
-                         : !lists(facts.ignored_databases, each))
-            continue;
+        if (!facts.hides_database(each)) continue;
         into.push_back(
             {severity::stops_source,
              std::string(has_includes ? "binlog_do_db is " + facts.included_databases
@@ -81,30 +76,40 @@ bool matches_any(const cdc::table_filter::entry& entry, std::span<const catalog_
     });
 }
 
+constexpr auto probe_name = "weir probe";
+
+// MySQL's partial_revokes take single databases out of a global grant.
+bool has_revoked_database(session& server) {
+    return std::ranges::any_of(read_grants(server), [](std::string_view each) {
+        if (!each.starts_with("REVOKE ") || !each.contains("SELECT")) return false;
+        const auto names = base::split(each, '`');
+        return names.size() < 2 || !is_system_database(names[1]);
+    });
+}
+
 // The catalog hides the tables that the user may not read, so only a query shows a missing grant.
 void check_pattern(session& server, const cdc::table_filter::entry& entry,
                    std::span<const catalog_table> captured, const std::string& account,
                    std::vector<finding>& into) {
     const auto& text = entry.pattern.text();
     const auto is_literal = [](const std::string& name) {
-        return name.find_first_of("*?.[(|\\+^$") == std::string::npos;
+        return !name.empty() && name.find_first_of("*?.[(|\\+^$") == std::string::npos;
     };
     const auto dot = std::min(text.find('.'), text.size());
-    const table_name name = {text.substr(0, dot), text.substr(std::min(dot + 1, text.size()))};
-    const bool names_table = !name.table.empty() && is_literal(name.table);
-    // A grant may cover a pattern of databases.
+    table_name name = {text.substr(0, dot), text.substr(std::min(dot + 1, text.size()))};
+    if (name.database.ends_with('\\')) name.database.pop_back();
     const bool names_database = is_literal(name.database);
+    const bool names_table = is_literal(name.table);
+    // A grant may cover a pattern of databases. For other patterns, only a global one is certain.
     auto database = name.database;
-    std::erase(database, '*');
-    if (!names_database) database += "weir probe";
-    const auto probe =
-        is_literal(database)
-            ? server.execute(
-                  "SELECT 1 FROM " +
-                  quoted_name(table_name{database, names_table ? name.table : "weir probe"}) +
-                  " LIMIT 0")
-            : result<>();
-    const bool is_denied = !probe && probe.error().code == server_code::table_denied;
+    if (const auto star = database.find('*'); star != database.npos)
+        database.replace(star, 1, probe_name);
+    if (!is_literal(database)) database = probe_name;
+    const auto probe = server.execute(
+        "SELECT 1 FROM " +
+        quoted_name(table_name{database, names_table ? name.table : probe_name}) + " LIMIT 0");
+    const bool is_denied = (!probe && probe.error().code == server_code::table_denied) ||
+                           (!names_database && has_revoked_database(server));
     const auto remedy = "Run: GRANT SELECT ON " + (names_database ? quoted_name(database) : "*") +
                         ".* TO " + account + ";";
     if (matches_any(entry, captured)) {

@@ -164,6 +164,17 @@ result<> opening::check_successor() {
     return {};
 }
 
+void opening::note_grants(std::span<const finding> found) {
+    task_.may_hide_tables = std::ranges::any_of(found, &finding::hides_tables);
+    task_.listed_tables.clear();
+    for (const auto& each : captured_)
+        task_.listed_tables.insert(each.name);
+    task_.grant_problem.clear();
+    for (const auto& each : found) {
+        if (each.hides_tables && each.is != severity::warning) task_.grant_problem = each.text;
+    }
+}
+
 result<> opening::check_findings() {
     const bool has_no_position = !task_.stored.reached;
     auto found = setting_findings(task_.facts, task_.settings, captured_);
@@ -171,7 +182,7 @@ result<> opening::check_findings() {
         table_findings(*task_.server, task_.facts, task_.settings, captured_, is_first_);
     if (!more) return pass(more);
     found.insert(found.end(), more->begin(), more->end());
-    task_.may_hide_tables = std::ranges::any_of(found, &finding::hides_tables);
+    note_grants(found);
     std::string errors;
     if (is_first_) {
         task_.rule_problems.clear();

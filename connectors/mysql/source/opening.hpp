@@ -2,6 +2,7 @@
 #pragma once
 
 #include "connectors/mysql/server/catalog.hpp"
+#include "connectors/mysql/source/findings.hpp"
 #include "connectors/mysql/tables/table_events.hpp"
 
 namespace weir::connectors::mysql {
@@ -20,6 +21,7 @@ class opening {
     // What on_gap = "accept" skips.
     enum class gap_extent : std::uint8_t { purged_files, without_gtids, whole_binlog };
 
+    void note_grants(std::span<const finding> found);
     result<> check_findings();
     result<> read_file_facts();
     result<> check_gtid_mode() const;

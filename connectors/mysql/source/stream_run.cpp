@@ -99,8 +99,7 @@ result<> stream_run::watch_grants() {
     const auto captured = server ? list_captured(**server, task_.settings) : pass(server);
     if (!captured) return pass(captured);
     for (const auto& each : *captured) {
-        const auto* known = task_.tables.find_known(each.name);
-        if (known == nullptr || (!known->is_present && !known->is_dropped))
+        if (!task_.listed_tables.contains(each.name) && task_.tables.find(each.name) == nullptr)
             return fail("table " + each.name.text() + " has become visible", error_kind::temporary);
     }
     return {};

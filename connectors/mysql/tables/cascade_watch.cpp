@@ -35,6 +35,15 @@ result<cascade_graph> read_cascade_graph(session& server, const source_settings&
     cascade_graph out;
     auto children = list_child_tables(server);
     if (!children) return pass(children);
+    // With grants on columns, the catalog may not list a child.
+    const auto names_columns = [](const std::string& each) { return each.contains("SELECT ("); };
+    if (std::ranges::any_of(read_grants(server), names_columns)) {
+        const auto all = list_tables(server);
+        if (!all) return pass(all);
+        children->clear();
+        for (const auto& each : *all)
+            children->push_back(each.name);
+    }
     std::erase_if(*children, [&](const table_name& each) { return !settings.captures(each); });
     if (const auto read = read_keys(server, std::move(*children), out); !read) return pass(read);
     return out;
@@ -51,8 +60,17 @@ std::string unreadable_keys_problem(const cascade_graph& graph, const source_set
 }
 
 void cascade_watch::report_unreadable() {
-    task_.cascade_problem =
-        task_.facts.logs_cascades() ? "" : unreadable_keys_problem(graph_, task_.settings);
+    auto& problem = task_.cascade_problem;
+    problem = task_.facts.logs_cascades() ? "" : unreadable_keys_problem(graph_, task_.settings);
+    if (task_.facts.logs_cascades() || !problem.empty()) return;
+    for (const auto& [child, keys] : graph_.keys()) {
+        for (const auto& each : keys) {
+            if (!task_.facts.hides_database(each.parent.database)) continue;
+            problem = "binlog_do_db or binlog_ignore_db hides " + each.parent.text() +
+                      ", so its cascades to " + child.text() +
+                      " go unnoticed; change that in my.cnf, and restart the server";
+        }
+    }
 }
 
 std::vector<cascading_key> cascade_watch::keys_of(const table_name& child) const {

@@ -173,8 +173,12 @@ result<> ddl_follower::rebuild(const statement& parsed) {
         // InnoDB ignores REPAIR TABLE.
         const auto now = describe_table(*task_.server, name);
         if (!now && now.error().kind == error_kind::temporary) return pass(now);
-        table->has_ignored_repair = now && now->is_innodb;
-        if (!table->has_ignored_repair) events_.repair(*table, parsed.effect, "was repaired");
+        const auto end = read_binlog_end(*task_.server);
+        if (!end) return pass(end);
+        if (now && now->is_innodb)
+            table->ignored_repair_end = *end;
+        else
+            events_.repair(*table, parsed.effect, "was repaired");
     }
     return {};
 }
@@ -243,6 +247,8 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
         // The catalog is ahead of the stream, so this statement may have created the table.
         inherit_names(*model, table);
     }
+    if (table.may_be_renamed)
+        events_.repair(table, row_effect::replaces_rows, "may have been replaced");
     // The table may be new rather than added, and then all its changes are due.
     for (auto& each : table.reads)
         each.added_at.reset();
@@ -289,8 +295,9 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
     const auto key = key_of(*table);
     const bool hides_key_type =
         modifies_key(*table, key, parsed) && std::exchange(table->is_key_modified, true);
+    const binlog_place here = {file_number(task_.origin.file), task_.origin.offset};
     // The catalog was ahead, and the table had another engine at its repair.
-    const bool was_repaired = parsed.sets_engine && std::exchange(table->has_ignored_repair, false);
+    const bool was_repaired = parsed.sets_engine && here < table->ignored_repair_end;
     const bool replaces_rows = hides_key_type || was_repaired || renews_keys(*table, key, parsed);
     note_altered(*table, replaces_rows ? row_effect::replaces_rows : parsed.effect, "was altered");
 }
@@ -309,9 +316,10 @@ void ddl_follower::rename(const statement& parsed) {
     }
     for (const auto& name : vacated) {
         if (moved.contains(name)) continue;
-        // The read shows whether the table is gone, or another one has its name by then.
+        // The read of its definition shows whether the table is gone.
         if (auto* table = task_.tables.find(name); table != nullptr && parsed.may_be_temporary) {
-            events_.reload(*table, "or a temporary table of that name was renamed");
+            table->may_be_renamed = true;
+            note_altered(*table, row_effect::none, "");
             continue;
         }
         // A copy needs the table no more if it gets the rows under their new name.

@@ -67,8 +67,7 @@ result<bool> has_computed_index(session& server, const table_name& name,
     });
 }
 
-// By time_zone, div_precision_increment, lc_time_names, default_week_format,
-// block_encryption_mode, or the sql_mode that pads a CHAR.
+// Many settings affect times, and the sql_mode pads a CHAR. Others affect only these operations.
 bool depends_on_session(const generated_column& generated, const table_state& table) {
     constexpr std::string_view operations[] = {
         "from_unixtime(", "unix_timestamp(", " / ",  "date_format(",
@@ -76,11 +75,15 @@ bool depends_on_session(const generated_column& generated, const table_state& ta
     const auto expression = base::lower(generated.expression);
     if (std::ranges::any_of(operations, [&](auto each) { return expression.contains(each); }))
         return true;
-    return table.definition &&
-           std::ranges::any_of(table.definition->columns, [&](const auto& each) {
-               return (each.kind == column_kind::timestamp || each.is_padded) &&
-                      expression.contains(base::lower(quoted_name(each.name)));
-           });
+    if (!table.definition) return false;
+    return std::ranges::any_of(table.definition->columns, [&](const column_definition& each) {
+        using enum column_kind;
+        const bool is_temporal = each.kind == date || each.kind == time || each.kind == datetime ||
+                                 each.kind == timestamp;
+        const bool is_involved =
+            each.name == generated.name || expression.contains(base::lower(quoted_name(each.name)));
+        return is_involved && (is_temporal || each.is_padded);
+    });
 }
 
 }  // namespace

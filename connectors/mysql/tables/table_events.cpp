@@ -62,7 +62,7 @@ void table_events::adopt(table_state& table, const table_definition& definition,
                         true);
     number_columns(table, definition);
     table.definition = definition;
-    table.is_altered = table.is_swapped = table.is_key_modified = false;
+    table.is_altered = table.is_swapped = table.is_key_modified = table.may_be_renamed = false;
     table.relation = std::make_shared<const cdc::relation>(describe(table));
     const auto& options = task_.settings.events;
     table.record_key = record_key(*table.relation, options);

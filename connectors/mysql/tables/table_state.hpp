@@ -51,6 +51,7 @@ struct table_state {
     std::string safe_shadow = {};    // the table of an online schema change that keeps all rows
     bool is_swapped = false;         // such a table has replaced it since `definition`
     bool is_key_modified = false;    // by a statement since `definition`
+    bool may_be_renamed = false;     // since `definition`; or a temporary namesake was
     bool has_records = false;        // since its last truncate event
     bool has_zero_key = false;       // one of these has 0 in its key
     bool has_zero_date_key = false;  // or 0000-00-00
@@ -76,8 +77,9 @@ struct table_state {
     std::vector<std::size_t> required_dates = {};  // columns whose NOT NULL the definition has
     std::string flat_collision = {};               // see cdc::find_flat_collision()
     bool was_truncated = false;
-    bool has_ignored_repair = false;  // a REPAIR TABLE, since the catalog showed InnoDB
-    std::uint64_t lossy_count = 0;    // grows when records lack characters
+    // The end of the binlog when a REPAIR TABLE was ignored, because the catalog showed InnoDB.
+    binlog_place ignored_repair_end = {};
+    std::uint64_t lossy_count = 0;  // grows when records lack characters
     int unexplained_changes = 0;
     std::int64_t rows_estimate = 0;
 

@@ -179,8 +179,9 @@ class provided_tables final : public sdk::table_provider {
     result<tree> add_table(const table_state& state) {
         const auto& name = state.name;
         auto& scan = scans_.emplace_back();
-        // information_schema would omit the columns that the user may not read.
-        const auto readable = server_->execute("SELECT * FROM " + quoted_name(name) + " LIMIT 0");
+        // information_schema would omit the columns that the user may not read, and * has no
+        // invisible ones. This statement needs a grant on the whole table.
+        const auto readable = server_->query("SHOW CREATE TABLE " + quoted_name(name));
         const bool is_denied = !readable && (readable.error().code == server_code::table_denied ||
                                              readable.error().code == server_code::column_denied);
         auto table = is_denied ? fail("the source's user may not read all of its columns")
