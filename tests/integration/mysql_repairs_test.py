@@ -655,11 +655,13 @@ def a_char_key_without_padding_is_read_whole(shop):
 
 
 @scenario
+@only_on("mariadb", "8.0", "8.4")  # MySQL 9.6 logs cascades.
 def a_cascade_lets_the_running_read_finish(shop):
+    """Without `n`, MySQL may read the foreign key's index, and so meet the gate at once."""
     shop.source(f"""create table parents(id int primary key); insert into parents values (0), (1);
-        create table items(id int primary key, parent int,
+        create table items(id int primary key, parent int, n int,
             foreign key (parent) references parents(id) on delete cascade);
-        insert into items select g, g = 1 from {numbers(500)}""")
+        insert into items select g, g = 1, 0 from {numbers(500)}""")
     shop.capture = {"on_cascade": "reread", "snapshot.chunk_rows": 100,
                     "snapshot.filter": {"shop.items": GATE}}
     shop.source("do get_lock('gate', 60)")

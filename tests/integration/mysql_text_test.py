@@ -1,7 +1,7 @@
 """Goal: a value or key that records cannot show is a problem, and names in any character set reach
 the right table. Method: store such values, and compare the copy and /health with the server."""
 import pymysql
-from mysql_pipeline import GATE, main, numbers, only_on
+from mysql_pipeline import GATE, main, mysql_only, numbers, only_on
 from pipeline_process import weir
 from sync_pair import EVOLVING, scenario
 
@@ -174,6 +174,24 @@ def a_chunk_may_end_at_an_invalid_date(shop):
     shop.capture = {"snapshot.chunk_rows": 100}
     shop.run()
     shop.until(lambda: sorted(shop.ids("items")) == list(range(1, 151)), "all rows are read")
+
+
+@scenario
+@mysql_only
+def json_above_the_packet_limit_is_not_read_as_empty(shop):
+    shop.use_own_server()
+    shop.source("""create table items(id int primary key, doc json);
+        insert into items values (1, json_array(repeat('"', 600000)));
+        set global max_allowed_packet = 1048576""")
+    shop.more = shop.sink("copy", EVOLVING)
+    shop.run()
+    shop.reports("shop.items", "max_allowed_packet")
+    assert not shop.events("items")
+    shop.source("set global max_allowed_packet = 67108864")
+    shop.expect("select length(doc->>0) from shop.items", 600000)
+    shop.source("set global max_allowed_packet = 1048576")
+    done = weir("verify", "copy", "--file", shop.weir.file)
+    assert done.returncode == 2 and "max_allowed_packet" in done.stdout, done
 
 
 main()

@@ -18,8 +18,7 @@ std::size_t chunk_bytes(const chunk& filled) {
 }
 
 std::unexpected<error> unreadable_value() {
-    return fail("the server has sent a value that does not fit its column's type",
-                error_kind::temporary);
+    return fail(unreadable_value_text, error_kind::temporary);
 }
 
 result<> begin_view(session& server) {

@@ -150,7 +150,8 @@ std::optional<std::string_view> row_query::cell_text(std::size_t index, std::str
         case decimal:
             return memory.copy(without_zeros(raw));
         case json:
-            return memory.copy(raw);
+            // The server sends nothing for a text that exceeds max_allowed_packet.
+            return raw.empty() ? std::nullopt : std::optional(memory.copy(raw));
         case float32:
         case float64: {
             const auto number = base::parse_number<double>(raw);

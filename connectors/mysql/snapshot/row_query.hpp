@@ -10,6 +10,11 @@
 
 namespace weir::connectors::mysql {
 
+// For a row that row_query::read_cells() refuses.
+inline constexpr auto unreadable_value_text =
+    "the server has sent a value that does not fit its column's type. If the table has large JSON "
+    "values, raise the server's max_allowed_packet above the length of their text";
+
 class row_query {
   public:
     // `charsets` has one for each column; null unless it is text.

@@ -69,7 +69,7 @@ class provided_tables final : public sdk::table_provider {
         };
         if (const auto done = server_->for_each_row(query.sql({}, "", 0), pass_row); !done)
             return sdk::fatal(done.error().text);
-        return is_valid ? sdk::ok() : sdk::fatal("the server has sent a value in an unknown form");
+        return is_valid ? sdk::ok() : sdk::fatal(unreadable_value_text);
     }
 
     sdk::outcome mark() override {
