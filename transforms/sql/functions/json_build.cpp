@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "transforms/sql/functions/function_table.hpp"
 #include "transforms/sql/functions/functions.hpp"
 #include "transforms/sql/functions/to_json.hpp"
 #include "transforms/sql/values/json_value.hpp"
@@ -48,6 +49,12 @@ bool build_object(call_context& in, const datum* of, datum& result) {
         if (!name)
             return in.fail("argument " + std::to_string(index + 1) + ": key must not be null");
         key = data::make_string(*name);
+        // A key keeps the exponent that a number of jsonb loses.
+        const auto is = in.types[index].id;
+        if (is != type_id::float4 && is != type_id::float8) continue;
+        datum text;
+        if (!find_output(is)->run(in, of + index, text)) return false;
+        key = data::make_string(text.text());
     }
     return give_json(in, json_object(pairs, in.memory), result);
 }

@@ -249,6 +249,7 @@ TEST(dynamic_columns, work_as_jsonb) {
         level::jsonb => ! invalid input syntax for type json
         jsonb_build_object('a', 1, 'b', codes, 'c', true) => {"a":1,"b":[200,404.5],"c":true}
         json_build_object(key, gone, 'a', 1, 'a', 'x') => {"a":"x","k":null}
+        jsonb_build_object(1e10::real, 1e10::real) => {"1e+10":10000000000}
         json_build_array(1, 'a', amount, NULL) => [1,"a",1.5,null]
         json_array_length(tags) => 3
         json_typeof(message) => "string"
