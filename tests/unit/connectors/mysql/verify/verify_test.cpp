@@ -21,8 +21,10 @@ TEST(create_text, reads_counters_defaults_indexes_and_foreign_keys) {
       KEY `lowered` ((lower(`a`))),
       CONSTRAINT `up` FOREIGN KEY (`a`) REFERENCES `p` (`k`) ON DELETE SET NULL
     ) ENGINE=InnoDB AUTO_INCREMENT=42 DEFAULT CHARSET=utf8mb4)sql";
-    const table_definition table = {
-        .columns = {{.name = "id"}, {.name = "a", .initial = "x,y"}, {.name = "b"}, {.name = "c"}}};
+    const table_definition table = {.columns = {{.name = "id"},
+                                                {.name = "a", .initial = "x,y"},
+                                                {.name = "b", .kind = column_kind::datetime},
+                                                {.name = "c"}}};
     const auto read = read_create_text(token_reader(text, 0, "shop"), table);
     const auto columns = read["columns"].items();
     ASSERT_EQ(columns.size(), 4U);
@@ -35,8 +37,9 @@ TEST(create_text, reads_counters_defaults_indexes_and_foreign_keys) {
     ASSERT_EQ(read["foreign_keys"].items().size(), 1U);
     EXPECT_EQ(read["foreign_keys"].items()[0]["schema"].string(), "shop");
     EXPECT_EQ(read["foreign_keys"].items()[0]["on_delete"].string(), "SET NULL");
-    ASSERT_EQ(read["remarks"].items().size(), 3U);
-    EXPECT_EQ(read["remarks"].items()[1].string(),
+    ASSERT_EQ(read["remarks"].items().size(), 4U);
+    EXPECT_TRUE(read["remarks"].items()[0].string().contains("time zone"));
+    EXPECT_EQ(read["remarks"].items()[2].string(),
               "the source's unique index start covers only a prefix; in Postgres, that is "
               "substr(c, 1, 10)");
 }
