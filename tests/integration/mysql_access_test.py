@@ -85,6 +85,14 @@ def a_database_is_read_once_the_user_may_see_it(shop):
 
 
 @scenario
+def check_names_the_grant_if_no_table_is_visible(shop):
+    server = shop.use_own_server()
+    shop.source("revoke select on *.* from weir")
+    shop.capture = {"dsn": server.dsn(database="")}
+    assert "GRANT SELECT ON *.* TO" in str(shop.check(shop.text(), "--connect"))
+
+
+@scenario
 def a_table_that_returns_before_its_grant_is_read(shop):
     shop.use_own_server()
     shop.source(ITEMS)

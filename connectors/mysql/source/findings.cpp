@@ -125,7 +125,8 @@ void check_pattern(session& server, const cdc::table_filter::entry& entry,
                         .option = "tables",
                         .hides_tables = true});
     } else {
-        into.push_back({.text = text + " matches no table that the user can see",
+        into.push_back({.text = text + " matches no table that the user can see" +
+                                (is_denied ? ". " + remedy : ""),
                         .option = "tables",
                         .hides_tables = is_denied});
     }
@@ -400,9 +401,6 @@ result<std::vector<finding>> table_findings(session& server, const server_facts&
     for (const auto& each : settings.tables.entries()) {
         if (!each.exclude) check_pattern(server, each, captured, *account, out);
     }
-    if (captured.empty() && out.empty())
-        out.push_back({severity::warning,
-                       "the user can see no table. " + grant_advice("SELECT", *account), "tables"});
     for (const auto& each : settings.snapshot.only.entries()) {
         if (!matches_any(each, captured))
             out.push_back({severity::warning,
