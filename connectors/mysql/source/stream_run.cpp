@@ -89,7 +89,7 @@ result<> stream_run::watch_gtids() {
     return {};
 }
 
-// The next connection adds the tables that a new grant shows. Only a new session has that grant.
+// Reconnects if a new grant shows further tables. Global grants apply only to new sessions.
 result<> stream_run::watch_grants() {
     if (!task_.may_hide_tables || task_.now_us - grants_watched_us_ < watch_grants_every_us)
         return {};

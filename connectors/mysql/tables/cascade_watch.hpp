@@ -26,7 +26,7 @@ class cascade_watch {
     result<> settle(const binlog_place& delivered);
     const cascade_graph& graph() const { return graph_; }
     void act(std::span<const cascade_graph::effect> effects, const table_name& parent);
-    // For a statement that follow() has had, and that precedes the first read of the catalog.
+    // Call it after follow() for DDL from before a takeover, when the foreign keys were unknown.
     void report_unknown_keys(const statement& parsed);
 
   private:

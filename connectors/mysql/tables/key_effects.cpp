@@ -153,7 +153,7 @@ result<bool> may_violate_constraint(session& server, const table_name& name,
     if (parsed.modified_columns.empty()) return false;
     const auto is_computed = has_computed_index(server, name, *now);
     if (!is_computed || *is_computed || !parsed.sets_text_type) return is_computed;
-    // A value that is cut off may violate it.
+    // A smaller type cuts off values, which may then violate a CHECK.
     return has_check_constraint(server, name);
 }
 

@@ -24,7 +24,7 @@ class table_events {
         if (after.empty()) return;
         if (!table.required_dates.empty()) check_dates(table, after);
         for (const auto index : table.record_key) {
-            // The usual key needs no further check.
+            // Only one integer value matters: AUTO_INCREMENT may replace a 0.
             if (table.definition->columns[index].kind != column_kind::integer ||
                 after[index].data == "0")
                 check_key(table, index, after[index].data);

@@ -51,7 +51,7 @@ struct table_state {
     std::string safe_shadow = {};    // the table of an online schema change that keeps all rows
     bool is_swapped = false;         // such a table has replaced it since `definition`
     bool is_key_modified = false;    // by a statement since `definition`
-    bool may_be_renamed = false;     // since `definition`; or a temporary namesake was
+    bool may_be_renamed = false;     // a RENAME has named it or a temporary table of its name
     bool has_records = false;        // since its last truncate event
     bool has_zero_key = false;       // one of these has 0 in its key
     bool has_zero_date_key = false;  // or 0000-00-00
