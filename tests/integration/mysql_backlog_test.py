@@ -389,6 +389,18 @@ def keys_that_lose_a_label_or_gain_padding_leave_no_row(shop):
 
 
 @scenario
+def a_rebuild_reads_a_column_of_an_unknown_function_again(shop):
+    shop.source("""create table items(id int primary key, s varchar(9) as (soundex(id)) stored);
+        create table plain(id int primary key, s varchar(9) as (lower(concat(id, 'A'))) stored);
+        insert into items(id) values (1); insert into plain(id) values (1)""")
+    shop.start_copy("items", "plain")
+    shop.source("alter table plain add index(s); alter table items add index(s)")
+    shop.until(lambda: len(shop.events("items")) == 2, "the table is read again")
+    shop.settle()
+    assert len(shop.events("plain")) == 1
+
+
+@scenario
 def a_rebuild_computes_a_column_with_other_digits(shop):
     shop.source("""create table items(id int primary key, third decimal(20, 15) as (id / 3),
             kept decimal(20, 15) as (third) stored); insert into items(id) values (1)""")

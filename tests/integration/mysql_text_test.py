@@ -36,6 +36,30 @@ def characters_that_unicode_lacks_are_a_problem(shop):
 
 
 @scenario
+def a_value_that_becomes_null_is_a_problem(shop):
+    shop.source("""set sql_mode = ''; create table known(id int primary key, born date);
+        create table fine like known; create table streamed(id int primary key, n bigint unsigned);
+        insert into known values (1, '2024-02-00'); insert into fine values (1, '0000-00-00')""")
+    shop.capture = {"format": "debezium"}
+    shop.run()
+    shop.reports("shop.known has records that lack the value of column born")
+    shop.source(f"insert into streamed values (1, {2 ** 63})")
+    shop.reports("shop.streamed has records that lack the value of column n")
+    assert "shop.fine" not in shop.source_problems()
+    shop.source("update known set born = '2024-02-01'; update streamed set n = 1")
+    shop.settle()
+    done = weir("snapshot", "shop", "shop.known", "shop.streamed", "--file", shop.weir.file)
+    assert done.returncode == 0, done
+    shop.until(lambda: not shop.source_problems(), "the problems have ended")
+    shop.capture["event.converting.failure.handling.mode"] = "warn"
+    shop.restart()
+    shop.source("insert into known values (2, '2024-02-00')")
+    shop.settle()
+    shop.settle()
+    assert not shop.source_problems()
+
+
+@scenario
 def a_zero_date_beside_the_epoch_in_a_key_is_a_problem(shop):
     shop.source("""set sql_mode = ''; create table mixed(at datetime(3) primary key);
         create table fine like mixed; insert into fine values (0), ('1970-01-01 00:00:00.1');

@@ -341,6 +341,8 @@ class event_writer::state {
                                       ? "its default, zero or an empty value is in the event"
                                       : "it is null in the event";
             notices_.lost(*table_, each, outcome + place_text());
+            activities_.of(table_->of()).lost_value =
+                table_->of().columns[each.column].name + ": " + each.why;
         }
     }
     std::string place_text() const { return " at " + database_->place_text(*place_); }

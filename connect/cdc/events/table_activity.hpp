@@ -23,7 +23,8 @@ struct table_activity {
     std::uint32_t skipped = 0;  // bits of the operations that skipped.operations has left out
     bool has_deletes = false;   // among the records
     bool has_truncates = false;
-    std::string lost_key = {};  // a key column whose value could not be represented, and why
+    std::string lost_key = {};    // a key column whose value could not be represented, and why
+    std::string lost_value = {};  // the same for any column
 };
 // By "schema.table".
 using table_activities = std::map<std::string, table_activity>;

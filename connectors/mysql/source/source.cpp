@@ -125,7 +125,8 @@ void mysql_source::follow_writer() {
     for (const auto& each : task_.writer->take_notices())
         task_.host.warn(each);
     for (const auto& [name, activity] : task_.writer->take_activities()) {
-        if (activity.lost_key.empty() && activity.skipped == 0) continue;
+        if (activity.lost_key.empty() && activity.lost_value.empty() && activity.skipped == 0)
+            continue;
         // The database's name may have dots too.
         for (auto dot = name.find('.'); dot != std::string::npos; dot = name.find('.', dot + 1)) {
             if (auto* table = task_.tables.find({name.substr(0, dot), name.substr(dot + 1)}))

@@ -67,14 +67,28 @@ result<bool> has_computed_index(session& server, const table_name& name,
     });
 }
 
-// Many settings affect times, and the sql_mode pads a CHAR. Others affect only these operations.
+// Whether the expression calls a function that is not known to ignore the session's settings.
+bool calls_other_function(std::string_view expression) {
+    constexpr std::string_view stable =
+        " abs and case cast char char_length coalesce concat concat_ws convert crc32 decimal else "
+        "greatest hex if ifnull in json_extract json_length json_unquote json_value lcase least "
+        "left length lower lpad ltrim md5 not nullif octet_length or replace reverse right rpad "
+        "rtrim sha sha1 sha2 substr substring substring_index then trim ucase unhex upper when ";
+    std::string word;
+    for (const char each : expression) {
+        if (each == '(' && !word.empty() && !stable.contains(" " + word + " ")) return true;
+        if (base::is_alphanumeric(each) || each == '_')
+            word += each;
+        else
+            word.clear();
+    }
+    return false;
+}
+
+// Settings also affect the digits of a division, times, and the padding of a CHAR.
 bool depends_on_session(const generated_column& generated, const table_state& table) {
-    constexpr std::string_view operations[] = {
-        "from_unixtime(", "unix_timestamp(", " / ",  "date_format(",
-        "monthname(",     "dayname(",        "week", "aes_"};
     const auto expression = base::lower(generated.expression);
-    if (std::ranges::any_of(operations, [&](auto each) { return expression.contains(each); }))
-        return true;
+    if (expression.contains(" / ") || calls_other_function(expression)) return true;
     if (!table.definition) return false;
     return std::ranges::any_of(table.definition->columns, [&](const column_definition& each) {
         using enum column_kind;

@@ -79,7 +79,7 @@ struct table_state {
     bool was_truncated = false;
     // The end of the binlog when a REPAIR TABLE was ignored, because the catalog showed InnoDB.
     binlog_place ignored_repair_end = {};
-    std::uint64_t lossy_count = 0;  // grows when records lack characters
+    std::uint64_t lossy_count = 0;  // grows when records lack characters or values
     int unexplained_changes = 0;
     std::int64_t rows_estimate = 0;
 
