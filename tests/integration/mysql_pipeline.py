@@ -22,6 +22,8 @@ FAMILY = """create table parents(id int primary key); insert into parents values
     create table children(id int primary key, parent int, constraint belongs foreign key (parent)
         references parents(id) on delete cascade on update set null);
     insert into children values (1, 1), (2, 1), (3, 2), (4, 3);"""
+SWAP = """insert ignore into _items_gho select * from items;
+    rename table items to _items_del, _items_gho to items; drop table _items_del"""
 
 
 def logs_cascades(shop):
@@ -177,6 +179,16 @@ class Shop(Views):
     def restart(self):
         self.weir.stop()
         self.run()
+
+    def after_backlog(self, statements, *tables):
+        """Copies the tables, runs the statements while Weir is stopped, and compares again."""
+        self.start_copy(*tables)
+        self.settle()
+        self.weir.stop()
+        self.source(statements)
+        self.run()
+        self.settle()
+        self.equal(*tables)
 
     def drop_slots(self):
         """MySQL has none."""

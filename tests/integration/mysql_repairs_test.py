@@ -1,63 +1,11 @@
-"""Goal: cascades hold when the catalog is ahead of the stream, and unusual DDL or a replaced binlog
-leaves no wrong row. Method: compare the copy in Postgres with the server."""
+"""Goal: unusual DDL and keys leave no wrong row.
+Method: compare the copy in Postgres with the server."""
 import contextlib
-import json
-import os
-import shutil
-import urllib.error
 
 import pymysql
-from mysql_pipeline import FAMILY, GATE, ITEMS, main, mysql_only, numbers, only_on
-from mysql_server import execute
+from mysql_pipeline import GATE, ITEMS, main, numbers, only_on
 from sync_edits import problem, reset
 from sync_pair import EVOLVING, scenario
-
-
-@scenario
-def an_online_schema_change_may_drop_rows(shop):
-    shop.source("""create table items(id int primary key, n int, m int, at datetime unique,
-            s varchar(9) collate utf8mb4_bin unique);
-        insert into items values (1, 1, 1, '2020-01-01', 'a'), (2, 1, 2, null, 'b'),
-            (3, 3, 1, null, 'c'), (4, 4, 4, null, 'A'), (5, 5, 5, '2020-01-01 10:00', 'e'),
-            (6, 6, 6, null, 'f');
-        create table known(id int primary key); insert into known values (1), (5)""")
-    shop.start_copy("items")
-    for change in ("add unique(n)", "modify m int unique",
-                   "convert to character set utf8mb4 collate utf8mb4_general_ci",
-                   "add foreign key (n) references known(id)", "change at day date"):
-        shop.apply("items", f"""create table _items_gho like items; alter table _items_gho {change};
-            insert ignore into _items_gho select * from items;
-            rename table items to _items_del, _items_gho to items; drop table _items_del""")
-
-
-@scenario
-def an_online_schema_change_may_shorten_a_unique_key(shop):
-    shop.source("""create table items(id int primary key, a int, b int, c int, d int,
-            unique(a, b, c));
-        insert into items values (1, 1, 1, 1, 1), (2, 1, 1, 2, 2), (3, 1, 2, 3, 3)""")
-    shop.start_copy("items")
-    # MariaDB drops such a column only together with its key.
-    for column, key in ("c", "a, b"), ("b", "a"):
-        change = f"drop {column}"
-        if shop.server.is_mariadb:
-            change += f", drop key a, add unique a({key})"
-        shop.apply("items", f"""create table _items_gho like items; alter table _items_gho {change};
-            insert ignore into _items_gho(id, {key}, d) select id, {key}, d from items;
-            rename table items to _items_del, _items_gho to items; drop table _items_del""")
-
-
-@scenario
-def an_online_schema_change_may_merge_computed_values(shop):
-    """MODIFY resets the collation, by which `s` and so the generated column is compared."""
-    shop.source("""create table items(id int primary key, s varchar(9) collate utf8mb4_bin,
-            place int as (if(s = 'a', 0, id)) stored unique);
-        insert into items(id, s) values (1, 'a'), (2, 'A')""")
-    shop.start_copy("items")
-    shop.apply("items", """create table _items_gho like items;
-        alter table _items_gho modify s varchar(20);
-        insert ignore into _items_gho(id, s) select id, s from items;
-        rename table items to _items_del, _items_gho to items; drop table _items_del""")
-    assert len(shop.source("select * from items")) == 1
 
 
 @scenario
@@ -97,160 +45,12 @@ def an_integer_key_that_was_clamped_leaves_no_second_row(shop):
 
 
 @scenario
-def a_binlog_that_was_reset_and_purged_is_a_gap(shop):
-    server = shop.use_own_server()
-    shop.source(ITEMS)
-    shop.start_copy("items")
-    shop.settle()
-    shop.weir.stop()
-    is_renamed = server.version in ("8.4", "9")
-    shop.source("reset binary logs and gtids" if is_renamed else "reset master")
-    shop.source("delete from items where id = 1" + "; flush local binary logs" * 3)
-    server.purge_binlogs()
-    shop.source("update items set n = n + 1;" * 30)
-    shop.weir.start()
-    shop.stops("reset or restored", "on_gap")
-
-
-@scenario
-def a_logged_statement_may_reach_a_table_indirectly(shop):
-    shop.source(ITEMS + "create table other(n int); create view shown as select * from items")
-    shop.capture = {"tables": ["items", "marks"]}
-    shop.start_copy("items")
-    shop.source("set binlog_format = statement; insert into other values (1)")
-    shop.reports("shop.other", "triggers")
-    shop.source("update shown set n = 0")
-    shop.stops("shop.shown", "on_gap")
-
-
-@scenario
-def the_triggers_of_a_logged_statement_are_repaired(shop):
-    shop.source(ITEMS + """create table audit(id int primary key);
-        create trigger logs after insert on items for each row insert into audit values (new.id)""")
-    shop.capture = {"on_gap": "resnapshot"}
-    shop.start_copy("items", "audit")
-    shop.apply("items audit", """set binlog_format = statement; insert into items(id) values (4);
-        set binlog_format = row""")
-
-
-@scenario
 def a_temporary_table_does_not_empty_its_namesake(shop):
     shop.source(ITEMS)
     shop.start_copy("items")
     shop.server.sql("""set binlog_format = statement; create temporary table items(id int);
         truncate items; drop table items""", "shop")
     shop.apply("items", "insert into items(id) values (4)")
-
-
-@scenario
-def a_logged_create_brings_its_rows(shop):
-    shop.source(ITEMS)
-    shop.start_copy("items")
-    query = "values (1, 2), (3, 4)" if shop.server.is_mariadb else "table items"
-    shop.server.sql(f"set binlog_format = statement; create table more as {query}", "shop")
-    shop.equal("more")
-
-
-@scenario
-@only_on("mariadb")
-def gtids_may_go_back(shop):
-    shop.use_own_server("--gtid-strict-mode=0")
-    shop.source(ITEMS)
-    shop.start_copy("items")
-    with shop.source.connect() as prepared:
-        shop.source("set gtid_seq_no = 1000; insert into items(id) values (4)")
-        execute(prepared, """xa start 'a'; insert into items(id) values (9); xa end 'a';
-            xa prepare 'a'""")
-        shop.apply("items", """
-            set server_id = 9, gtid_seq_no = 5000; insert into items(id) values (5);
-            set server_id = 8, gtid_seq_no = 7; insert into items(id) values (6)""")
-        shop.weir.stop()
-        shop.source("set server_id = 7, gtid_seq_no = 2; insert into items(id) values (7)")
-        shop.run()
-        shop.equal("items")
-        execute(prepared, "xa rollback 'a'")
-    shop.apply("items", """insert into items(id) values (8);
-        set gtid_seq_no = 2; insert into items(id) values (9)""")
-    shop.restart()
-    shop.settle()
-    assert shop.ids("items") == list(range(1, 10)), shop.ids("items")
-
-
-@scenario
-@only_on("mariadb")
-def a_server_with_the_same_id_and_fewer_files_is_a_gap(shop):
-    successor = shop.add_server()
-    primary = shop.use_own_server()
-    successor.follow(primary)
-    shop.source(ITEMS + "flush binary logs; flush binary logs")
-    shop.capture = {"dsn": primary.dsn(successor)}
-    shop.start_copy("items")
-    shop.apply("items", "insert into items(id) values (4)")
-    successor.catch_up(primary)
-    primary.kill()
-    successor.sql(f"stop replica; set global server_id = {primary.port}")
-    successor.promote()
-    shop.use(successor)
-    shop.stops("reset or restored", "on_gap")
-
-
-@scenario
-@only_on("mariadb")
-def a_successor_that_was_loaded_from_a_later_dump_is_a_gap(shop):
-    successor = shop.add_server()
-    primary = shop.use_own_server()
-    shop.source(ITEMS)
-    shop.start_copy("items")
-    shop.weir.stop()
-    shop.source("delete from items where id = 1")
-    successor.sql(f"""set sql_log_bin = 0; create database shop; use shop; {ITEMS}
-        set global gtid_slave_pos = '{primary.executed_gtids()[0][0]}'""")
-    successor.follow(primary)
-    shop.source("delete from items where id = 2")
-    successor.catch_up(primary)
-    successor.promote()
-    shop.use(successor)
-    shop.source("create table more like items")  # A new table makes the source store its position.
-    for _ in range(2):
-        shop.run()
-        shop.stops("changes are missing", "on_gap")
-        shop.weir.stop()
-
-
-@scenario
-def a_restored_backup_stays_a_gap(shop):
-    server = shop.use_own_server()
-    data, backup = (f"{server.directory}/{each}" for each in ("data", "backup"))
-    shop.source(ITEMS)
-    shop.source.close()
-    server.kill()
-    shutil.copytree(data, backup, ignore=shutil.ignore_patterns("socket"))
-    server.start()
-    shop.start_copy("items")
-    shop.apply("items", "delete from items where id = 1")
-    shop.weir.stop()
-    shop.source.close()
-    server.kill()
-    shutil.rmtree(data)
-    os.rename(backup, data)
-    server.start()
-    shop.source("update items set n = n + 1;" * 20 + "flush binary logs")
-    for _ in range(2):
-        shop.run()
-        shop.stops("reset or restored", "on_gap")
-        shop.weir.stop()
-
-
-@scenario
-def a_period_without_a_binlog_is_a_problem(shop):
-    server = shop.use_own_server()
-    shop.source(ITEMS)
-    shop.start_copy("items")
-    for options, word in (["--binlog-ignore-db=shop"], "binlog_ignore_db"), ([], "may lack"):
-        server.kill()
-        server.options = options
-        server.start()
-        shop.reports(word)
 
 
 @scenario
@@ -262,99 +62,6 @@ def cutover_needs_to_see_all_tables(shop):
     shop.start_copy("items")
     assert "only some tables" in shop.verb("verify", 0)
     assert "only some tables" in shop.verb("cutover", 2)
-
-
-@scenario
-def changes_that_a_replica_does_not_log_are_a_gap(shop):
-    primary = shop.add_server()
-    primary.sql("set sql_log_bin = 0; create database shop; use shop;" + ITEMS)
-    replica = shop.use_own_server("--log-slave-updates=OFF")
-    shop.source(ITEMS)
-    shop.start_copy("items")
-    replica.follow(primary)
-    primary.sql("update shop.items set n = 0")
-    shop.until(lambda: shop.source("select 1 from items where n = 0"), "the replica has the rows")
-    replica.promote()
-    shop.stops("changes are missing", "on_gap")
-
-
-@scenario
-@mysql_only
-def a_restored_dump_is_a_gap(shop):
-    shop.use_own_server()
-    shop.source(ITEMS)
-    shop.start_copy("items")
-    shop.source("""set sql_log_bin = 0; update items set n = 0;
-        set global gtid_purged = '+11111111-1111-1111-1111-111111111111:1-9'""")
-    shop.stops("changes are missing", "on_gap")
-
-
-def start_family(shop, **options):
-    shop.source(FAMILY)
-    shop.capture = {"on_cascade": "reread", **options}
-    shop.start_copy("children")
-
-
-@scenario
-def a_cascade_counts_although_its_key_was_dropped_since(shop):
-    start_family(shop)
-    shop.weir.stop()
-    shop.source("delete from parents where id = 1; alter table children drop foreign key belongs")
-    shop.run()
-    shop.equal("children")
-
-
-@scenario
-def a_cascade_counts_after_the_drop_of_another_constraint(shop):
-    shop.source(FAMILY + "alter table children add constraint positive check (id > 0)")
-    shop.capture = {"on_cascade": "reread"}
-    shop.start_copy("children")
-    shop.settle()
-    shop.weir.stop()
-    shop.source("""alter table children drop constraint positive; delete from parents where id = 1;
-        alter table children drop foreign key belongs""")
-    shop.run()
-    shop.equal("children")
-
-
-@scenario
-@only_on("mariadb")
-def a_versioned_parent_cascades_too(shop):
-    shop.source(FAMILY.replace("primary key);", "primary key) with system versioning;", 1))
-    shop.capture = {"tables": ["shop.*", "!shop.parents"], "on_cascade": "reread"}
-    shop.start_copy("children")
-    shop.apply("children", "delete from parents where id = 1")
-
-
-@scenario
-@only_on("9")
-def a_cascade_counts_if_the_server_logs_them_only_now(shop):
-    server = shop.use_own_server("--innodb-native-foreign-keys=ON")
-    shop.source(FAMILY)
-    shop.start_copy("children")
-    shop.settle()
-    shop.weir.stop()
-    shop.source("delete from parents where id = 1; shutdown")
-    shop.source.close()
-    server.process.wait()
-    server.options = []
-    server.start()
-    shop.weir.start()
-    shop.reports("belongs", "children")
-
-
-@scenario
-def a_cascade_follows_a_renamed_column_of_its_parent(shop):
-    start_family(shop)
-    shop.source("alter table parents rename column id to number")
-    shop.apply("children", "update parents set number = 9 where number = 1")
-
-
-@scenario
-def a_logged_statement_cascades_too(shop):
-    start_family(shop, on_gap="resnapshot")
-    shop.apply("parents children", """set binlog_format = statement;
-        delete from parents where id = 1; set binlog_format = row""")
 
 
 @scenario
@@ -398,19 +105,6 @@ def a_key_that_the_server_rewrites_leaves_no_second_row(shop):
     shop.apply("zeros", "alter table zeros modify id int auto_increment")
     shop.source("alter table codes modify id binary(4)")
     shop.expect("select length(id) from shop.codes", 4)
-
-
-@scenario
-def a_cascade_counts_although_its_key_came_and_went_meanwhile(shop):
-    shop.source(FAMILY + "alter table children drop foreign key belongs")
-    shop.capture = {"on_cascade": "reread"}
-    shop.start_copy("children")
-    shop.weir.stop()
-    shop.source("""alter table children add constraint brief foreign key (parent)
-            references parents(id) on delete cascade;
-        delete from parents where id = 1; alter table children drop foreign key brief""")
-    shop.run()
-    shop.equal("children")
 
 
 @scenario
@@ -461,30 +155,6 @@ def history_rows_are_not_delivered(shop):
     shop.source("alter table items add system versioning; delete from items where id = 1")
     shop.stops("system-versioned")
     assert shop.ids("items", "rcud") == [1, 2, 3]
-
-
-@scenario
-def an_offset_that_cannot_work_is_refused(shop):
-    shop.source(ITEMS)
-    shop.start_copy("items")
-    shop.settle()
-    shop.weir.ask("PUT", "/connectors/shop/stop")
-    shop.until(lambda: shop.weir.state("shop") == "STOPPED", "the stop")
-    stored = json.loads(shop.weir.page("/connectors/shop/offsets"))["offsets"][0]
-
-    def refuses(offset, cause):
-        try:
-            shop.weir.ask("PATCH", "/connectors/shop/offsets",
-                          {"offsets": [{**stored, "offset": offset}]})
-        except urllib.error.HTTPError as error:
-            answer = error.read().decode()
-        else:
-            answer = "accepted"
-        assert cause in answer, (offset, answer)
-    file = stored["offset"]["file"]
-    refuses({**stored["offset"], "pos": 4}, "would have no effect")
-    refuses({"file": file, "pos": -5}, "must be null")
-    refuses({"file": file, "pos": 10 ** 9}, "ends before")
 
 
 @scenario
@@ -575,37 +245,6 @@ def a_generated_key_follows_the_column_that_it_is_made_of(shop):
 
 
 @scenario
-def online_schema_changes_that_renumber_or_narrow_leave_no_row(shop):
-    def swap(change):
-        shop.source(f"""create table _items_gho like items; alter table _items_gho {change};
-            insert ignore into _items_gho select * from items order by id desc;
-            rename table items to _items_del, _items_gho to items; drop table _items_del""")
-    shop.source("""create table items(id int primary key, s varchar(9) unique);
-        insert into items values (0, 'x'), (1, 'ab'), (2, 'ac')""")
-    shop.start_copy("items")
-    swap("modify id int auto_increment")
-    shop.equal("items")
-    shop.weir.stop()
-    swap("modify s varchar(1)")
-    swap("modify s varchar(9)")
-    shop.run()
-    shop.equal("items")
-
-
-@scenario
-def a_snapshot_at_each_start_keeps_the_truncate_of_a_cascade(shop):
-    shop.source(FAMILY)
-    shop.capture = {"format": "debezium", "snapshot.mode": "always", "on_cascade": "reread"}
-    shop.start_copy()
-    for parent in 1, 2:
-        shop.source(f"delete from parents where id = {parent}")
-        shop.settle()
-        if parent == 2:  # The second read would wait for a minute.
-            shop.restart()
-        shop.expect("select id from public.children", *shop.source("select id from children"))
-
-
-@scenario
 @only_on("8.0", "8.4", "9")
 def a_generated_key_that_the_catalog_hides_is_the_tables_key(shop):
     shop.use_own_server("--show-gipk-in-create-table-and-information-schema=OFF")
@@ -652,27 +291,6 @@ def a_char_key_without_padding_is_read_whole(shop):
     shop.capture = {"snapshot.chunk_rows": 100}
     shop.start_copy("items")
     assert len(shop.events("items")) == 151
-
-
-@scenario
-@only_on("mariadb", "8.0", "8.4")  # MySQL 9.6 logs cascades.
-def a_cascade_lets_the_running_read_finish(shop):
-    """Without `n`, MySQL may read the foreign key's index, and so meet the gate at once."""
-    shop.source(f"""create table parents(id int primary key); insert into parents values (0), (1);
-        create table items(id int primary key, parent int, n int,
-            foreign key (parent) references parents(id) on delete cascade);
-        insert into items select g, g = 1, 0 from {numbers(500)}""")
-    shop.capture = {"on_cascade": "reread", "snapshot.chunk_rows": 100,
-                    "snapshot.filter": {"shop.items": GATE}}
-    shop.source("do get_lock('gate', 60)")
-    shop.run()
-    shop.await_events("items", 200)
-    shop.source("delete from parents where id = 1")
-    shop.settle()
-    shop.source("do release_lock('gate')")
-    shop.await_events("items", 999)
-    shop.until(lambda: "".join(each["op"] for each in shop.events("items")) ==
-               500 * "r" + "t" + 499 * "r", "two whole reads")
 
 
 main()

@@ -1,0 +1,284 @@
+"""Goal: each cascade is reported or read again, even if the catalog no longer shows its key.
+Method: change keys and parents, also while Weir is stopped, and compare /health and the copy."""
+import json
+
+from mysql_pipeline import FAMILY, GATE, SWAP, logs_cascades, main, numbers, only_on
+from mysql_server import PASSWORD
+from reading import read_to_end
+from sync_pair import scenario
+
+
+def start_family(shop, **options):
+    shop.source(FAMILY)
+    shop.capture = {"on_cascade": "reread", **options}
+    shop.start_copy("children")
+
+
+@scenario
+def a_cascade_counts_although_its_key_was_dropped_since(shop):
+    start_family(shop)
+    shop.weir.stop()
+    shop.source("delete from parents where id = 1; alter table children drop foreign key belongs")
+    shop.run()
+    shop.equal("children")
+
+
+@scenario
+def a_cascade_counts_after_the_drop_of_another_constraint(shop):
+    shop.source(FAMILY + "alter table children add constraint positive check (id > 0)")
+    shop.capture = {"on_cascade": "reread"}
+    shop.start_copy("children")
+    shop.settle()
+    shop.weir.stop()
+    shop.source("""alter table children drop constraint positive; delete from parents where id = 1;
+        alter table children drop foreign key belongs""")
+    shop.run()
+    shop.equal("children")
+
+
+@scenario
+@only_on("mariadb")
+def a_versioned_parent_cascades_too(shop):
+    shop.source(FAMILY.replace("primary key);", "primary key) with system versioning;", 1))
+    shop.capture = {"tables": ["shop.*", "!shop.parents"], "on_cascade": "reread"}
+    shop.start_copy("children")
+    shop.apply("children", "delete from parents where id = 1")
+
+
+@scenario
+@only_on("9")
+def a_cascade_counts_if_the_server_logs_them_only_now(shop):
+    server = shop.use_own_server("--innodb-native-foreign-keys=ON")
+    shop.source(FAMILY)
+    shop.start_copy("children")
+    shop.settle()
+    shop.weir.stop()
+    shop.source("delete from parents where id = 1; shutdown")
+    shop.source.close()
+    server.process.wait()
+    server.options = []
+    server.start()
+    shop.weir.start()
+    shop.reports("belongs", "children")
+
+
+@scenario
+def a_cascade_follows_a_renamed_column_of_its_parent(shop):
+    start_family(shop)
+    shop.source("alter table parents rename column id to number")
+    shop.apply("children", "update parents set number = 9 where number = 1")
+
+
+@scenario
+def a_logged_statement_cascades_too(shop):
+    start_family(shop, on_gap="resnapshot")
+    shop.apply("parents children", """set binlog_format = statement;
+        delete from parents where id = 1; set binlog_format = row""")
+
+
+@scenario
+def a_cascade_counts_although_its_key_came_and_went_meanwhile(shop):
+    shop.source(FAMILY + "alter table children drop foreign key belongs")
+    shop.capture = {"on_cascade": "reread"}
+    shop.start_copy("children")
+    shop.weir.stop()
+    shop.source("""alter table children add constraint brief foreign key (parent)
+            references parents(id) on delete cascade;
+        delete from parents where id = 1; alter table children drop foreign key brief""")
+    shop.run()
+    shop.equal("children")
+
+
+@scenario
+def a_snapshot_at_each_start_keeps_the_truncate_of_a_cascade(shop):
+    shop.source(FAMILY)
+    shop.capture = {"format": "debezium", "snapshot.mode": "always", "on_cascade": "reread"}
+    shop.start_copy()
+    for parent in 1, 2:
+        shop.source(f"delete from parents where id = {parent}")
+        shop.settle()
+        if parent == 2:  # The second read would wait for a minute.
+            shop.restart()
+        shop.expect("select id from public.children", *shop.source("select id from children"))
+
+
+@scenario
+@only_on("mariadb", "8.0", "8.4")  # MySQL 9.6 logs cascades.
+def a_cascade_lets_the_running_read_finish(shop):
+    """Without `n`, MySQL may read the foreign key's index, and so meet the gate at once."""
+    shop.source(f"""create table parents(id int primary key); insert into parents values (0), (1);
+        create table items(id int primary key, parent int, n int,
+            foreign key (parent) references parents(id) on delete cascade);
+        insert into items select g, g = 1, 0 from {numbers(500)}""")
+    shop.capture = {"on_cascade": "reread", "snapshot.chunk_rows": 100,
+                    "snapshot.filter": {"shop.items": GATE}}
+    shop.source("do get_lock('gate', 60)")
+    shop.run()
+    shop.await_events("items", 200)
+    shop.source("delete from parents where id = 1")
+    shop.settle()
+    shop.source("do release_lock('gate')")
+    shop.await_events("items", 999)
+    shop.until(lambda: "".join(each["op"] for each in shop.events("items")) ==
+               500 * "r" + "t" + 499 * "r", "two whole reads")
+
+
+def last_position(shop, table):
+    records = read_to_end(shop.weir.address, "connect-offsets", 1, fetch_wait_max_ms=10)
+    values = [each.value() for each in records if table.encode() in each.key()]
+    return json.loads(values[-1]) if values else {}
+
+
+@scenario
+def a_cascade_follows_a_parent_that_is_renamed_twice(shop):
+    shop.source(FAMILY)
+    shop.capture = {"on_cascade": "reread"}
+    shop.after_backlog("""rename table parents to second; delete from second where id = 1;
+        rename table second to third""", "children")
+
+
+@scenario
+def a_cascade_follows_a_column_that_is_renamed_twice(shop):
+    shop.source("""create table parents(id int primary key, a int unique);
+        create table children(id int primary key, a int,
+            foreign key (a) references parents(a) on update cascade);
+        insert into parents values (1, 1); insert into children values (1, 1)""")
+    shop.capture = {"on_cascade": "reread"}
+    shop.after_backlog("""alter table parents rename column A to b; update parents set b = 2;
+        alter table parents rename column b to c""", "children")
+
+
+@scenario
+def a_cascade_passes_through_a_table_that_is_not_captured(shop):
+    shop.source(FAMILY + """create table toys(id int primary key, child int,
+            foreign key (child) references children(id) on delete cascade);
+        insert into toys select id, id from children""")
+    shop.capture = {"on_cascade": "reread", "tables": ["toys", "marks"]}
+    shop.after_backlog("""delete from parents where id = 1;
+        alter table children drop foreign key belongs""", "toys")
+
+
+@scenario
+def a_new_table_follows_the_cascades_of_its_parent(shop):
+    shop.source(FAMILY)
+    shop.capture = {"on_cascade": "reread", "tables": ["toys", "marks"]}
+    shop.start_copy()
+    shop.apply("toys", """create table toys(id int primary key, child int,
+            foreign key (child) references children(id) on delete cascade);
+        insert into toys select id, id from children""")
+    shop.apply("toys", "delete from parents where id = 1")
+
+
+@scenario
+def an_unnamed_key_outlasts_the_drop_of_another_constraint(shop):
+    shop.source("""create table parents(id int primary key); insert into parents values (1), (2);
+        create table children(id int primary key, constraint positive check (id > 0));
+        insert into children values (1), (2)""")
+    shop.capture = {"on_cascade": "reread"}
+    shop.after_backlog("""
+        alter table children add foreign key (id) references parents(id) on delete cascade;
+        alter table children drop constraint positive; delete from parents where id = 1;
+        alter table children drop foreign key children_ibfk_1""", "children")
+
+
+@scenario
+def a_key_that_the_server_lacks_is_forgotten(shop):
+    shop.source("create table parents(id int primary key); insert into parents values (1), (2)")
+    shop.start_copy("parents")
+    shop.apply("children", """create table children(id int primary key,
+            foreign key (id) references parents(id) on delete cascade) engine = myisam;
+        insert into children values (1), (2)""")
+    shop.until(lambda: last_position(shop, "children").get("foreign_keys") == [], "it is gone")
+    shop.apply("parents", "delete from parents where id = 1")
+    shop.settle()
+    assert not shop.source_problems()
+
+
+@scenario
+def a_cascade_follows_the_key_of_a_swapped_table(shop):
+    shop.source("""create table parents(id int primary key); insert into parents values (1), (2);
+        create table items(id int primary key); insert into items values (1), (2)""")
+    shop.capture = {"on_cascade": "reread"}
+    shop.start_copy("items")
+    shop.source("""create table _items_gho(id int primary key,
+        constraint belongs foreign key (id) references parents(id) on delete cascade)""")
+    shop.until(lambda: last_position(shop, "_items_gho").get("foreign_keys"), "its key is stored")
+    shop.weir.stop()
+    shop.source(SWAP + """; delete from parents where id = 1;
+        alter table items drop foreign key belongs""")
+    shop.run()
+    shop.equal("items")
+
+
+@scenario
+def a_table_whose_keys_the_user_may_not_read_is_a_problem(shop):
+    shop.cleanup.callback(shop.server.sql, "drop user narrow")
+    shop.source(FAMILY + f"""create user narrow identified by '{PASSWORD}';
+        grant replication slave, replication client on *.* to narrow;
+        grant select on shop.marks to narrow; grant select on shop.children to narrow""")
+    shop.capture = {"dsn": shop.server.dsn(user="narrow")}
+    shop.start_copy("children")
+    if shop.server.version != "9":  # which logs cascades
+        shop.reports("may not read the foreign keys of shop.parents")
+    shop.source("grant select on shop.parents to narrow")
+    shop.restart()
+    shop.settle()
+    assert not shop.source_problems()
+
+
+@scenario
+def a_cascade_passes_through_a_key_that_is_gone_again(shop):
+    shop.source(FAMILY + """create table toys(id int primary key);
+        insert into toys select id from children""")
+    shop.capture = {"on_cascade": "reread", "tables": ["toys", "marks"]}
+    shop.after_backlog("""alter table toys add constraint owned foreign key (id)
+            references children(id) on delete cascade;
+        delete from parents where id = 1; alter table toys drop foreign key owned""", "toys")
+
+
+def binlog_end(shop):
+    status = "master" if shop.server.version in ("mariadb", "8.0") else "binary log"
+    file, offset = shop.source(f"show {status} status")[0][:2]
+    return [{"partition": {"server": "shop"}, "offset": {"file": file, "pos": offset}}]
+
+
+def take_over(shop, backlog):
+    shop.source(FAMILY)
+    shop.capture = {"format": "debezium", "start_offsets": json.dumps(binlog_end(shop))}
+    shop.source(backlog)
+    shop.run()
+    shop.settle()
+    if not logs_cascades(shop):
+        shop.reports("shop.children", "before Weir took over")
+
+
+@scenario
+def a_takeover_reports_a_key_that_its_backlog_drops(shop):
+    take_over(shop, """create table fresh(id int primary key); insert into fresh values (1);
+        delete from parents where id = 1; alter table children drop foreign key belongs""")
+    assert shop.ids("fresh", "c") == [1] and "shop.fresh" not in shop.source_problems()
+
+
+@scenario
+def a_takeover_reports_a_parents_renamed_column(shop):
+    take_over(shop, """update parents set id = 7 where id = 1;
+        alter table parents rename column id to code""")
+
+
+@scenario
+def an_earlier_offset_reports_a_key_that_is_gone(shop):
+    shop.source(FAMILY)
+    shop.start_copy("children")
+    offsets = binlog_end(shop)
+    shop.source("alter table children drop foreign key belongs")
+    shop.settle()
+    shop.weir.ask("PUT", "/connectors/shop/stop")
+    shop.until(lambda: shop.weir.state("shop") == "STOPPED", "the source stops")
+    shop.weir.ask("PATCH", "/connectors/shop/offsets", {"offsets": offsets})
+    shop.weir.ask("PUT", "/connectors/shop/resume")
+    shop.settle()
+    if not logs_cascades(shop):
+        shop.reports("shop.children", "before Weir took over")
+
+
+main()

@@ -1,0 +1,210 @@
+"""Goal: a replaced binlog, or one that lacks changes, stops the source or is a problem.
+Method: restore, reset and replace real servers, and log statements in place of rows."""
+import json
+import os
+import shutil
+import urllib.error
+
+from mysql_pipeline import ITEMS, main, mysql_only, only_on
+from mysql_server import execute
+from sync_pair import scenario
+
+
+@scenario
+def a_binlog_that_was_reset_and_purged_is_a_gap(shop):
+    server = shop.use_own_server()
+    shop.source(ITEMS)
+    shop.start_copy("items")
+    shop.settle()
+    shop.weir.stop()
+    is_renamed = server.version in ("8.4", "9")
+    shop.source("reset binary logs and gtids" if is_renamed else "reset master")
+    shop.source("delete from items where id = 1" + "; flush local binary logs" * 3)
+    server.purge_binlogs()
+    shop.source("update items set n = n + 1;" * 30)
+    shop.weir.start()
+    shop.stops("reset or restored", "on_gap")
+
+
+@scenario
+def a_logged_statement_may_reach_a_table_indirectly(shop):
+    shop.source(ITEMS + "create table other(n int); create view shown as select * from items")
+    shop.capture = {"tables": ["items", "marks"]}
+    shop.start_copy("items")
+    shop.source("set binlog_format = statement; insert into other values (1)")
+    shop.reports("shop.other", "triggers")
+    shop.source("update shown set n = 0")
+    shop.stops("shop.shown", "on_gap")
+
+
+@scenario
+def the_triggers_of_a_logged_statement_are_repaired(shop):
+    shop.source(ITEMS + """create table audit(id int primary key);
+        create trigger logs after insert on items for each row insert into audit values (new.id)""")
+    shop.capture = {"on_gap": "resnapshot"}
+    shop.start_copy("items", "audit")
+    shop.apply("items audit", """set binlog_format = statement; insert into items(id) values (4);
+        set binlog_format = row""")
+
+
+@scenario
+def a_logged_create_brings_its_rows(shop):
+    shop.source(ITEMS)
+    shop.start_copy("items")
+    query = "values (1, 2), (3, 4)" if shop.server.is_mariadb else "table items"
+    shop.server.sql(f"set binlog_format = statement; create table more as {query}", "shop")
+    shop.equal("more")
+
+
+@scenario
+@only_on("mariadb")
+def gtids_may_go_back(shop):
+    shop.use_own_server("--gtid-strict-mode=0")
+    shop.source(ITEMS)
+    shop.start_copy("items")
+    with shop.source.connect() as prepared:
+        shop.source("set gtid_seq_no = 1000; insert into items(id) values (4)")
+        execute(prepared, """xa start 'a'; insert into items(id) values (9); xa end 'a';
+            xa prepare 'a'""")
+        shop.apply("items", """
+            set server_id = 9, gtid_seq_no = 5000; insert into items(id) values (5);
+            set server_id = 8, gtid_seq_no = 7; insert into items(id) values (6)""")
+        shop.weir.stop()
+        shop.source("set server_id = 7, gtid_seq_no = 2; insert into items(id) values (7)")
+        shop.run()
+        shop.equal("items")
+        execute(prepared, "xa rollback 'a'")
+    shop.apply("items", """insert into items(id) values (8);
+        set gtid_seq_no = 2; insert into items(id) values (9)""")
+    shop.restart()
+    shop.settle()
+    assert shop.ids("items") == list(range(1, 10)), shop.ids("items")
+
+
+@scenario
+@only_on("mariadb")
+def a_server_with_the_same_id_and_fewer_files_is_a_gap(shop):
+    successor = shop.add_server()
+    primary = shop.use_own_server()
+    successor.follow(primary)
+    shop.source(ITEMS + "flush binary logs; flush binary logs")
+    shop.capture = {"dsn": primary.dsn(successor)}
+    shop.start_copy("items")
+    shop.apply("items", "insert into items(id) values (4)")
+    successor.catch_up(primary)
+    primary.kill()
+    successor.sql(f"stop replica; set global server_id = {primary.port}")
+    successor.promote()
+    shop.use(successor)
+    shop.stops("reset or restored", "on_gap")
+
+
+@scenario
+@only_on("mariadb")
+def a_successor_that_was_loaded_from_a_later_dump_is_a_gap(shop):
+    successor = shop.add_server()
+    primary = shop.use_own_server()
+    shop.source(ITEMS)
+    shop.start_copy("items")
+    shop.weir.stop()
+    shop.source("delete from items where id = 1")
+    successor.sql(f"""set sql_log_bin = 0; create database shop; use shop; {ITEMS}
+        set global gtid_slave_pos = '{primary.executed_gtids()[0][0]}'""")
+    successor.follow(primary)
+    shop.source("delete from items where id = 2")
+    successor.catch_up(primary)
+    successor.promote()
+    shop.use(successor)
+    shop.source("create table more like items")  # A new table makes the source store its position.
+    for _ in range(2):
+        shop.run()
+        shop.stops("changes are missing", "on_gap")
+        shop.weir.stop()
+
+
+@scenario
+def a_restored_backup_stays_a_gap(shop):
+    server = shop.use_own_server()
+    data, backup = (f"{server.directory}/{each}" for each in ("data", "backup"))
+    shop.source(ITEMS)
+    shop.source.close()
+    server.kill()
+    shutil.copytree(data, backup, ignore=shutil.ignore_patterns("socket"))
+    server.start()
+    shop.start_copy("items")
+    shop.apply("items", "delete from items where id = 1")
+    shop.weir.stop()
+    shop.source.close()
+    server.kill()
+    shutil.rmtree(data)
+    os.rename(backup, data)
+    server.start()
+    shop.source("update items set n = n + 1;" * 20 + "flush binary logs")
+    for _ in range(2):
+        shop.run()
+        shop.stops("reset or restored", "on_gap")
+        shop.weir.stop()
+
+
+@scenario
+def a_period_without_a_binlog_is_a_problem(shop):
+    server = shop.use_own_server()
+    shop.source(ITEMS)
+    shop.start_copy("items")
+    for options, word in (["--binlog-ignore-db=shop"], "binlog_ignore_db"), ([], "may lack"):
+        server.kill()
+        server.options = options
+        server.start()
+        shop.reports(word)
+
+
+@scenario
+def changes_that_a_replica_does_not_log_are_a_gap(shop):
+    primary = shop.add_server()
+    primary.sql("set sql_log_bin = 0; create database shop; use shop;" + ITEMS)
+    replica = shop.use_own_server("--log-slave-updates=OFF")
+    shop.source(ITEMS)
+    shop.start_copy("items")
+    replica.follow(primary)
+    primary.sql("update shop.items set n = 0")
+    shop.until(lambda: shop.source("select 1 from items where n = 0"), "the replica has the rows")
+    replica.promote()
+    shop.stops("changes are missing", "on_gap")
+
+
+@scenario
+@mysql_only
+def a_restored_dump_is_a_gap(shop):
+    shop.use_own_server()
+    shop.source(ITEMS)
+    shop.start_copy("items")
+    shop.source("""set sql_log_bin = 0; update items set n = 0;
+        set global gtid_purged = '+11111111-1111-1111-1111-111111111111:1-9'""")
+    shop.stops("changes are missing", "on_gap")
+
+
+@scenario
+def an_offset_that_cannot_work_is_refused(shop):
+    shop.source(ITEMS)
+    shop.start_copy("items")
+    shop.settle()
+    shop.weir.ask("PUT", "/connectors/shop/stop")
+    shop.until(lambda: shop.weir.state("shop") == "STOPPED", "the stop")
+    stored = json.loads(shop.weir.page("/connectors/shop/offsets"))["offsets"][0]
+
+    def refuses(offset, cause):
+        try:
+            shop.weir.ask("PATCH", "/connectors/shop/offsets",
+                          {"offsets": [{**stored, "offset": offset}]})
+        except urllib.error.HTTPError as error:
+            answer = error.read().decode()
+        else:
+            answer = "accepted"
+        assert cause in answer, (offset, answer)
+    file = stored["offset"]["file"]
+    refuses({**stored["offset"], "pos": 4}, "would have no effect")
+    refuses({"file": file, "pos": -5}, "must be null")
+    refuses({"file": file, "pos": 10 ** 9}, "ends before")
+
+
+main()

@@ -1,0 +1,161 @@
+"""Goal: a swap by gh-ost or pt-osc that drops rows leaves none of them in a copy.
+Method: run the statements of these tools, and compare the copy in Postgres with the server."""
+from mysql_pipeline import SWAP, main, only_on
+from sync_pair import scenario
+
+
+@scenario
+def an_online_schema_change_may_drop_rows(shop):
+    shop.source("""create table items(id int primary key, n int, m int, at datetime unique,
+            s varchar(9) collate utf8mb4_bin unique);
+        insert into items values (1, 1, 1, '2020-01-01', 'a'), (2, 1, 2, null, 'b'),
+            (3, 3, 1, null, 'c'), (4, 4, 4, null, 'A'), (5, 5, 5, '2020-01-01 10:00', 'e'),
+            (6, 6, 6, null, 'f');
+        create table known(id int primary key); insert into known values (1), (5)""")
+    shop.start_copy("items")
+    for change in ("add unique(n)", "modify m int unique",
+                   "convert to character set utf8mb4 collate utf8mb4_general_ci",
+                   "add foreign key (n) references known(id)", "change at day date"):
+        shop.apply("items", f"""create table _items_gho like items; alter table _items_gho {change};
+            insert ignore into _items_gho select * from items;
+            rename table items to _items_del, _items_gho to items; drop table _items_del""")
+
+
+@scenario
+def an_online_schema_change_may_shorten_a_unique_key(shop):
+    shop.source("""create table items(id int primary key, a int, b int, c int, d int,
+            unique(a, b, c));
+        insert into items values (1, 1, 1, 1, 1), (2, 1, 1, 2, 2), (3, 1, 2, 3, 3)""")
+    shop.start_copy("items")
+    # MariaDB drops such a column only together with its key.
+    for column, key in ("c", "a, b"), ("b", "a"):
+        change = f"drop {column}"
+        if shop.server.is_mariadb:
+            change += f", drop key a, add unique a({key})"
+        shop.apply("items", f"""create table _items_gho like items; alter table _items_gho {change};
+            insert ignore into _items_gho(id, {key}, d) select id, {key}, d from items;
+            rename table items to _items_del, _items_gho to items; drop table _items_del""")
+
+
+@scenario
+def an_online_schema_change_may_merge_computed_values(shop):
+    """MODIFY resets the collation, by which `s` and so the generated column is compared."""
+    shop.source("""create table items(id int primary key, s varchar(9) collate utf8mb4_bin,
+            place int as (if(s = 'a', 0, id)) stored unique);
+        insert into items(id, s) values (1, 'a'), (2, 'A')""")
+    shop.start_copy("items")
+    shop.apply("items", """create table _items_gho like items;
+        alter table _items_gho modify s varchar(20);
+        insert ignore into _items_gho(id, s) select id, s from items;
+        rename table items to _items_del, _items_gho to items; drop table _items_del""")
+    assert len(shop.source("select * from items")) == 1
+
+
+@scenario
+def online_schema_changes_that_renumber_or_narrow_leave_no_row(shop):
+    def swap(change):
+        shop.source(f"""create table _items_gho like items; alter table _items_gho {change};
+            insert ignore into _items_gho select * from items order by id desc;
+            rename table items to _items_del, _items_gho to items; drop table _items_del""")
+    shop.source("""create table items(id int primary key, s varchar(9) unique);
+        insert into items values (0, 'x'), (1, 'ab'), (2, 'ac')""")
+    shop.start_copy("items")
+    swap("modify id int auto_increment")
+    shop.equal("items")
+    shop.weir.stop()
+    swap("modify s varchar(1)")
+    swap("modify s varchar(9)")
+    shop.run()
+    shop.equal("items")
+
+
+@scenario
+def a_swap_that_resets_a_collation_leaves_no_row(shop):
+    shop.source("""create table items(id int primary key,
+        s varchar(9) collate utf8mb4_bin unique) charset utf8mb4;
+        insert into items values (1, 'a'), (2, 'A')""")
+    shop.after_backlog("""create table _items_gho like items;
+        alter table _items_gho modify s varchar(40);""" + SWAP, "items")
+
+
+@scenario
+def a_swap_that_began_before_the_source_leaves_no_row(shop):
+    shop.source("""create table items(id int primary key, n int);
+        insert into items values (1, 7), (2, 7);
+        create table _items_gho like items; alter table _items_gho add unique(n)""")
+    shop.after_backlog(SWAP, "items")
+
+
+@scenario
+def a_swap_that_narrows_a_unique_column_leaves_no_row(shop):
+    shop.source("""create table items(id int primary key, s varbinary(9) unique);
+        insert into items values (1, 'abc'), (2, 'abd')""")
+    shop.start_copy()
+    shop.expect("select id from shop.items", 1, 2)
+    shop.weir.stop()
+    shop.source("""create table _items_gho like items;
+        alter table _items_gho change s t varbinary(2);""" + SWAP)
+    shop.run()
+    shop.expect("select id from shop.items", 1)
+
+
+@scenario
+def a_dry_run_of_another_tool_does_not_hide_a_new_unique_key(shop):
+    shop.source("""create table items(id int primary key, n int);
+        insert into items values (1, 7), (2, 7)""")
+    shop.after_backlog("""create table _items_gho like items; alter table _items_gho add unique(n);
+        create table _items_new like items; drop table _items_new;""" + SWAP, "items")
+
+
+@scenario
+def a_swap_that_renames_and_narrows_a_column_leaves_no_row(shop):
+    shop.source("""create table items(id int primary key, n decimal(5, 2) unique);
+        insert into items values (1, 1.21), (2, 1.22)""")
+    shop.after_backlog("""create table _items_gho like items;
+        alter table _items_gho change n m decimal(5, 1), add z int;"""
+                  + SWAP.replace("*", "*, 0"), "items")
+
+
+@scenario
+def a_swap_to_a_signed_column_may_drop_rows(shop):
+    shop.source("""create table items(id int primary key, n int unsigned unique);
+        insert into items values (1, 3000000000), (2, 3000000001)""")
+    shop.after_backlog("""create table _items_gho like items;
+        alter table _items_gho modify n int;""" + SWAP, "items")
+
+
+@scenario
+def a_swap_to_a_serial_column_may_drop_rows(shop):
+    shop.source("""create table items(id int primary key, n bigint unsigned not null);
+        insert into items values (1, 7), (2, 7)""")
+    shop.after_backlog("""create table _items_gho like items;
+        alter table _items_gho modify n serial;""" + SWAP, "items")
+
+
+@scenario
+@only_on("mariadb")
+def a_swap_to_json_may_drop_rows(shop):
+    shop.source("""create table items(id int primary key, s text);
+        insert into items values (1, '{}'), (2, '')""")
+    shop.after_backlog("""create table _items_gho like items;
+        alter table _items_gho modify s json;""" + SWAP, "items")
+
+
+@scenario
+def a_swap_that_cuts_a_checked_text_may_drop_rows(shop):
+    shop.source("""create table items(id int primary key, s text, check (right(s, 1) = '.'));
+        insert into items values (1, 'a.'), (2, concat(repeat('a', 300), '.'))""")
+    shop.after_backlog("""create table _items_gho like items;
+        alter table _items_gho modify s tinytext;""" + SWAP, "items")
+
+
+@scenario
+@only_on("mariadb")
+def a_swap_that_adds_a_period_may_drop_rows(shop):
+    shop.source("""create table items(id int primary key, a date not null, b date not null);
+        insert into items values (1, '2020-01-02', '2020-01-01')""")
+    shop.after_backlog("""create table _items_gho like items;
+        alter table _items_gho add period for p(a, b);""" + SWAP, "items")
+
+
+main()
