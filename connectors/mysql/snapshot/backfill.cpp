@@ -233,7 +233,7 @@ bool backfill::begin_chunk() {
     task.origin.file = with_.stream.cursor().file;
     task.origin.offset = with_.stream.cursor().offset;
     if (definition.columns.empty()) {
-        with_.events.remove(table, table.may_be_renamed ? "renamed" : "dropped");
+        with_.events.remove(table, table.ddl.may_be_renamed ? "renamed" : "dropped");
     } else if (!is_open_) {
         with_.events.adopt(table, definition,
                            table.reads.front().kind == read_kind::initial && !table.has_records);

@@ -61,7 +61,7 @@ result<> table_binder::read_layout(std::string_view body, bound_table& into) {
         return {};
     }
     const auto* known = task_.tables.find(into.name);
-    const bool knows_columns = known != nullptr && known->definition && !known->is_altered &&
+    const bool knows_columns = known != nullptr && known->definition && !known->ddl.is_altered &&
                                fits_storage(*map, *known->definition);
     if (!map->has_names && !knows_columns)
         return fail("its table map has no column names, because binlog_row_metadata was not FULL");
@@ -93,7 +93,7 @@ result<> table_binder::add_catalog_facts(const table_name& name, table_definitio
     const auto* state = task_.tables.find(name);
     auto known =
         state != nullptr ? state->definition.value_or(table_definition()) : table_definition();
-    if (known.columns.empty() || state->is_altered) {
+    if (known.columns.empty() || state->ddl.is_altered) {
         auto now = describe_table(*task_.server, name);
         // The rows of a system-versioned table include its history.
         if (!now && (now.error().kind == error_kind::temporary ||

@@ -59,7 +59,7 @@ std::string unreadable_keys_problem(const cascade_graph& graph, const source_set
     return {};
 }
 
-void cascade_watch::report_unreadable() {
+void cascade_watch::report_hidden_cascades() {
     auto& problem = task_.cascade_problem;
     problem = task_.facts.logs_cascades() ? "" : unreadable_keys_problem(graph_, task_.settings);
     if (task_.facts.logs_cascades() || !problem.empty()) return;
@@ -176,7 +176,7 @@ void cascade_watch::join_stored_keys() {
     }
     for (const auto& each : children)
         keep_earlier_keys(each);
-    report_unreadable();
+    report_hidden_cascades();
 }
 
 result<bool> cascade_watch::follow(const statement& parsed) {
@@ -212,7 +212,7 @@ result<bool> cascade_watch::follow(const statement& parsed) {
     if (!read) return pass(read);
     for (const auto& each : *read)
         keep_earlier_keys(each);
-    report_unreadable();
+    report_hidden_cascades();
     return graph_.version() != version;
 }
 

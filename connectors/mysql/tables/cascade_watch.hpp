@@ -36,7 +36,7 @@ class cascade_watch {
     };
 
     std::vector<cascading_key> keys_of(const table_name& child) const;
-    void report_unreadable();
+    void report_hidden_cascades();
     void store_keys(const table_name& child, std::vector<cascading_key> keys);
     void keep_earlier_keys(const table_name& child);
     void rename_table(const table_name& former, const table_name& name);

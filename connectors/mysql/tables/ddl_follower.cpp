@@ -217,7 +217,7 @@ void ddl_follower::vacate(const table_name& name, std::string_view cause) {
 }
 
 void ddl_follower::note_altered(table_state& table, row_effect effect, const std::string& reason) {
-    table.is_altered = true;
+    table.ddl.is_altered = true;
     table.relation.reset();
     task_.tables.add_read(table, {read_kind::definition});
     if (effect != row_effect::none) events_.repair(table, effect, reason);
@@ -247,7 +247,7 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
         // The catalog is ahead of the stream, so this statement may have created the table.
         inherit_names(*model, table);
     }
-    if (table.may_be_renamed)
+    if (table.ddl.may_be_renamed)
         events_.repair(table, row_effect::replaces_rows, "may have been replaced");
     // The table may be new rather than added, and then all its changes are due.
     for (auto& each : table.reads)
@@ -294,7 +294,7 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
     // The next definition does not show a type that the key had in between.
     const auto key = key_of(*table);
     const bool hides_key_type =
-        modifies_key(*table, key, parsed) && std::exchange(table->is_key_modified, true);
+        modifies_key(*table, key, parsed) && std::exchange(table->ddl.is_key_modified, true);
     const binlog_place here = {file_number(task_.origin.file), task_.origin.offset};
     // The catalog was ahead, and the table had another engine at its repair.
     const bool was_repaired = parsed.sets_engine && here < table->ignored_repair_end;
@@ -318,7 +318,7 @@ void ddl_follower::rename(const statement& parsed) {
         if (moved.contains(name)) continue;
         // The read of its definition shows whether the table is gone.
         if (auto* table = task_.tables.find(name); table != nullptr && parsed.may_be_temporary) {
-            table->may_be_renamed = true;
+            table->ddl.may_be_renamed = true;
             note_altered(*table, row_effect::none, "");
             continue;
         }
@@ -344,7 +344,7 @@ void ddl_follower::take_name(const table_name& name, const table_state& former) 
             inherit_names(former, table);
         }
         // The next definition does not show what an earlier swap has narrowed.
-        const bool follows_swap = std::exchange(table.is_swapped, true);
+        const bool follows_swap = std::exchange(table.ddl.is_swapped, true);
         const auto effect =
             std::exchange(table.safe_shadow, {}) == former.name.table && !follows_swap
                 ? row_effect::changes_values

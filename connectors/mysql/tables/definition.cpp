@@ -115,7 +115,7 @@ definition_change compare_definitions(const table_state& table, const table_defi
                                       const cdc::event_options& options) {
     const auto& before = *table.definition;
     if (!has_same_key(table, next)) return {true, row_effect::replaces_rows, "has another key"};
-    if (table.is_swapped && narrows_column(before, next))
+    if (table.ddl.is_swapped && narrows_column(before, next))
         return {true, row_effect::replaces_rows, "may have lost rows in an online schema change"};
     const bool is_same =
         std::ranges::equal(before.columns, next.columns, [](const auto& one, const auto& other) {

@@ -107,7 +107,7 @@ bool modifies_key(const table_state& table, key_columns key, const statement& pa
     return std::ranges::any_of(key, [&](std::size_t index) {
         const auto& column = table.definition->columns[index];
         const bool stays_integer = column.kind == column_kind::integer && parsed.sets_only_integers;
-        if (stays_integer && parsed.is_strict && !table.is_key_modified) return false;
+        if (stays_integer && parsed.is_strict && !table.ddl.is_key_modified) return false;
         return modifies(parsed, column);
     });
 }
@@ -116,7 +116,7 @@ bool modifies_key(const table_state& table, key_columns key, const statement& pa
 // server also clips values, and definitions show the limits of only three kinds.
 bool renews_keys(const table_state& table, key_columns key, const statement& parsed) {
     using enum column_kind;
-    if (parsed.renumbers && table.has_zero_key) return true;
+    if (parsed.renumbers && table.key_values.has_zero) return true;
     return std::ranges::any_of(key, [&](std::size_t index) {
         const auto& column = table.definition->columns[index];
         const auto kind = column.kind;

@@ -50,13 +50,13 @@ std::string_view ambiguity_of(const column_definition& column, std::string_view 
 
 key_flag key_flag_of(const column_definition& column, std::string_view value,
                      const cdc::event_options& options) {
-    if (value == "0") return &table_state::has_zero_key;
+    if (value == "0") return &key_marks::has_zero;
     // Without `exact`, a zero date becomes 1970-01-01.
     const bool is_date = column.kind == column_kind::date || column.kind == column_kind::datetime;
     if (!is_date || options.format == cdc::event_format::exact) return nullptr;
-    if (value == zero_date) return &table_state::has_zero_date_key;
+    if (value == zero_date) return &key_marks::has_zero_date;
     const bool is_epoch = value == "1970-01-01" || value == "1970-01-01 00:00:00";
-    return is_epoch ? &table_state::has_epoch_key : nullptr;
+    return is_epoch ? &key_marks::has_epoch : nullptr;
 }
 
 }  // namespace weir::connectors::mysql

@@ -12,7 +12,7 @@ std::string_view ambiguity_of(const column_definition& column, std::string_view 
                               const cdc::event_options& options);
 
 // The member of a table's state that remembers such a value; null if there is none.
-using key_flag = bool table_state::*;
+using key_flag = bool key_marks::*;
 key_flag key_flag_of(const column_definition& column, std::string_view value,
                      const cdc::event_options& options);
 

@@ -32,7 +32,7 @@ bool table_events::has_chosen_key(const cdc::relation& table) const {
 void table_events::follow_change(table_state& table, const table_definition& next) {
     const auto change = compare_definitions(table, next, task_.settings.events);
     if (!change.is_any && change.effect == row_effect::none) return;
-    if (table.is_altered) {
+    if (table.ddl.is_altered) {
         if (change.effect != row_effect::none)
             repair(table, change.effect, std::string(change.reason));
         return;
@@ -62,7 +62,7 @@ void table_events::adopt(table_state& table, const table_definition& definition,
                         true);
     number_columns(table, definition);
     table.definition = definition;
-    table.is_altered = table.is_swapped = table.is_key_modified = table.may_be_renamed = false;
+    table.ddl = {};
     table.relation = std::make_shared<const cdc::relation>(describe(table));
     const auto& options = task_.settings.events;
     table.record_key = record_key(*table.relation, options);
@@ -168,10 +168,10 @@ void table_events::check_key(table_state& table, std::size_t column, std::string
     const auto& definition = table.definition->columns[column];
     auto cause = ambiguity_of(definition, value, options);
     if (const auto flag = key_flag_of(definition, value, options);
-        flag != nullptr && !(table.*flag)) {
-        table.*flag = true;
+        flag != nullptr && !(table.key_values.*flag)) {
+        table.key_values.*flag = true;
         task_.tables.note_change(table);
-        if (table.has_epoch_key && table.has_zero_date_key)
+        if (table.key_values.has_epoch && table.key_values.has_zero_date)
             cause = "both 0000-00-00 and 1970-01-01; correct the dates, or set format = \"exact\"";
     }
     if (cause.empty() || table.has_extra_rows) return;
@@ -214,7 +214,7 @@ void table_events::truncate(table_state& table) {
     table.skipped = 0;
     table.was_truncated |= table.has_records;
     table.has_records = table.has_changes = table.has_extra_rows = false;
-    table.has_zero_date_key = table.has_epoch_key = false;
+    table.key_values.has_zero_date = table.key_values.has_epoch = false;
     table.difference.clear();
     task_.tables.note_status(table);
 }
@@ -257,7 +257,7 @@ void table_events::renew(table_state& table, read_kind read) {
 }
 
 void table_events::resume_unread(table_state& table) {
-    table.is_present = table.is_altered = true;
+    table.is_present = table.ddl.is_altered = true;
     note_difference(
         table, "was not captured for a while, and the snapshot options do not allow reading it",
         true);
@@ -322,7 +322,7 @@ void table_events::reload(table_state& table, const std::string& reason) {
     else if (table.has_records)
         note_difference(table, reason + ", and its topic may keep deleted rows", true);
     // The lost changes may include DDL.
-    table.is_altered = true;
+    table.ddl.is_altered = true;
     table.relation.reset();
     task_.tables.add_read(table, {read_kind::repair});
 }

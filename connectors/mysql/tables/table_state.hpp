@@ -31,13 +31,28 @@ struct pending_read {
     bool is_required() const { return kind == read_kind::initial || kind == read_kind::repair; }
 };
 
+// What DDL has done to a table since its stored definition.
+struct ddl_marks {
+    bool is_altered = false;       // any statement has named it
+    bool is_swapped = false;       // the table of an online schema change has replaced it
+    bool is_key_modified = false;  // a statement has modified a key column
+    bool may_be_renamed = false;   // a RENAME has named it or a temporary table of its name
+};
+
+// The values in a table's record keys that may later be replaced or confused.
+struct key_marks {
+    bool has_zero = false;
+    bool has_zero_date = false;
+    bool has_epoch = false;  // 1970-01-01
+};
+
 struct table_state {
     table_name name;
     bool is_present = true;   // otherwise it is gone, or no longer captured
     bool is_dropped = false;  // or renamed, by a statement in the stream
     std::uint32_t id = 0;     // another one when the table is replaced
     std::optional<table_definition> definition = {};
-    bool is_altered = false;                           // DDL has named it since `definition`
+    ddl_marks ddl = {};
     std::map<std::string, std::int16_t> numbers = {};  // by the columns' names in lower case
     std::int16_t last_number = 0;
     std::vector<std::string> former_columns = {};  // in lower case
@@ -48,16 +63,11 @@ struct table_state {
     std::vector<std::string> clear_columns = {};  // in lower case; empty if none is hidden
     std::vector<cascading_key> foreign_keys = {};
     std::vector<std::string> invalid_dates = {};  // NOT NULL columns that had one
-    std::string safe_shadow = {};    // the table of an online schema change that keeps all rows
-    bool is_swapped = false;         // such a table has replaced it since `definition`
-    bool is_key_modified = false;    // by a statement since `definition`
-    bool may_be_renamed = false;     // a RENAME has named it or a temporary table of its name
-    bool has_records = false;        // since its last truncate event
-    bool has_zero_key = false;       // one of these has 0 in its key
-    bool has_zero_date_key = false;  // or 0000-00-00
-    bool has_epoch_key = false;      // or 1970-01-01
-    bool has_changes = false;        // streamed ones are among them
-    std::string row_digest = {};     // of the options that shape its records
+    std::string safe_shadow = {};  // the table of an online schema change that keeps all rows
+    key_marks key_values = {};
+    bool has_records = false;     // since its last truncate event
+    bool has_changes = false;     // streamed ones are among them
+    std::string row_digest = {};  // of the options that shape its records
     std::string key_digest = {};
     std::vector<std::string> destinations = {};  // of its records; the present one is last
     std::vector<std::string> filter_steps = {};  // the steps of `smt` that may have dropped some

@@ -49,8 +49,8 @@ class record_row final : public scope {
     };
     const std::vector<member_read>& foreign_reads() const { return foreign_reads_; }
     void expect_member(member_read read);
-    // Gives a constant of an enum type the order of its labels.
     bool is_bit_string(const expression& of) const override;
+    // Gives a constant of an enum type the order of its labels.
     void complete_constant(expression& of) override;
     const std::string& alias() const { return alias_; }
     const schema_pointer& schema() const { return shape_.schema; }
