@@ -190,4 +190,41 @@ def verify_needs_all_columns(shop):
     assert done.returncode == 2 and "all of its columns" in done.stdout, done
 
 
+@scenario
+def a_grant_ends_the_problem_of_a_known_table(shop):
+    shop.use_own_server()
+    shop.source(ITEMS)
+    shop.capture = {"tables": ["marks", "items"]}
+    shop.start_copy("items")
+    shop.source(ONLY_MARKS)
+    shop.restart()
+    shop.reports("may not read shop.items")
+    shop.source("grant select on *.* to weir")
+    shop.until(lambda: not shop.source_problems(), "the problem has ended")
+
+
+@scenario
+def a_hidden_database_counts_without_a_table(shop):
+    shop.use_own_server("--binlog-do-db=shop")
+    shop.capture = {"tables": ["shop.*", "crm.*"]}
+    status, output = shop.check(shop.text(), "--connect")
+    assert status and "lacks the database crm" in output, output
+    shop.capture = {"tables": ["shop.*", "c*.*"]}
+    shop.start_copy("marks")
+    shop.source("create database crm; use crm; create table people(id int primary key)")
+    shop.reports("lacks the database crm")
+
+
+@scenario
+def patterns_match_a_database_with_a_dot(shop):
+    shop.use_own_server()
+    shop.source("""create database `shop.v2`; create table `shop.v2`.plain(id int primary key);
+        create table `shop.v2`.secrets(id int)""")
+    shop.capture = {"dsn": shop.server.dsn(database="shop.v2")}
+    assert "shop.v2.secrets has no key" in shop.check(shop.text(), "--connect")[1]
+    shop.capture["tables"] = ["!shop.v2.secrets", "!plian"]
+    output = shop.check(shop.text(), "--connect")[1]
+    assert "secrets" not in output and "exclusion shop.v2.plian matches no table" in output, output
+
+
 main()

@@ -281,4 +281,18 @@ def an_earlier_offset_reports_a_key_that_is_gone(shop):
         shop.reports("shop.children", "before Weir took over")
 
 
+@scenario
+def a_cascade_counts_if_the_child_was_never_read(shop):
+    if logs_cascades(shop):
+        return
+    shop.source(FAMILY)
+    shop.capture = {"snapshot.mode": "no_data"}
+    shop.run()
+    shop.until(lambda: "streaming from" in shop.weir.log(), "the source has a position")
+    shop.source("delete from parents where id = 1")
+    shop.reports("shop.children", "belongs")
+    shop.source("truncate children")
+    shop.until(lambda: not shop.source_problems(), "the truncate event has ended the problem")
+
+
 main()

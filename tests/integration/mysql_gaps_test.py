@@ -7,7 +7,8 @@ import urllib.error
 
 from mysql_pipeline import ITEMS, main, mysql_only, only_on
 from mysql_server import execute
-from sync_pair import scenario
+from node import wait_for
+from sync_pair import SECONDS, scenario
 
 
 @scenario
@@ -205,6 +206,42 @@ def an_offset_that_cannot_work_is_refused(shop):
     refuses({**stored["offset"], "pos": 4}, "would have no effect")
     refuses({"file": file, "pos": -5}, "must be null")
     refuses({"file": file, "pos": 10 ** 9}, "ends before")
+
+
+@scenario
+def a_finished_snapshot_needs_no_binlog(shop):
+    shop.use_own_server()
+    shop.source(ITEMS)
+    shop.capture = {"snapshot.mode": "initial_only", "tables": ["items"]}
+    shop.run()
+    shop.await_events("items", 3)
+    shop.weir.stop()
+    shop.source("update items set n = 1; flush binary logs")
+
+    def is_purged():
+        shop.source(f"purge binary logs to '{shop.source('show binary logs')[-1][0]}'")
+        return len(shop.source("show binary logs")) == 1
+    wait_for(is_purged, SECONDS, "the binlog is purged")
+    shop.run()
+    shop.until(lambda: "has read all tables" in shop.weir.log(), "the source has ended")
+    assert shop.weir.state("shop") == "RUNNING" and not shop.source_problems()
+    shop.capture["snapshot.mode"] = "initial"
+    shop.restart()
+    shop.stops("changes are missing")
+
+
+@scenario
+def minimal_metadata_loses_no_label_and_no_signal(shop):
+    shop.use_own_server()
+    shop.source("""create table votes(id int primary key, e enum('a👍', 'b👎') charset utf8mb4);
+        create table signals(id varchar(42) primary key, type varchar(32), data text)""")
+    shop.capture = {"tables": ["votes", "marks"], "signal.data.collection": "shop.signals"}
+    shop.start_copy("votes")
+    shop.source("""set global binlog_row_metadata = MINIMAL;
+        insert into signals values ('a', 'log', '{}')""")
+    shop.reports("a signal in shop.signals was skipped")
+    shop.source("insert into votes values (1, 2)")
+    shop.stops("binlog_row_metadata")
 
 
 main()

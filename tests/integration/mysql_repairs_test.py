@@ -3,7 +3,7 @@ Method: compare the copy in Postgres with the server."""
 import contextlib
 
 import pymysql
-from mysql_pipeline import GATE, ITEMS, main, numbers, only_on
+from mysql_pipeline import GATE, ITEMS, main, mysql_only, numbers, only_on
 from sync_edits import problem, reset
 from sync_pair import EVOLVING, scenario
 
@@ -291,6 +291,34 @@ def a_char_key_without_padding_is_read_whole(shop):
     shop.capture = {"snapshot.chunk_rows": 100}
     shop.start_copy("items")
     assert len(shop.events("items")) == 151
+
+
+@scenario
+def a_later_merge_table_is_refused(shop):
+    shop.source("create table part(id int primary key) engine = MyISAM")
+    shop.start_copy("part")
+    shop.source("""create table whole(id int primary key) engine = MERGE union = (part)
+        insert_method = last; insert into whole values (1)""")
+    shop.stops("is a MERGE table")
+
+
+@scenario
+@mysql_only
+def a_federated_table_is_refused(shop):
+    shop.use_own_server("--federated")
+    shop.source(f"""create table remote(id int primary key) engine = FEDERATED
+        connection = 'mysql://root@127.0.0.1:{shop.server.port}/shop/marks'""")
+    status, output = shop.check(shop.text(), "--connect")
+    assert status and "has the engine FEDERATED, so its rows may change" in output, output
+
+
+@scenario
+@only_on("mariadb")
+def a_virtual_column_follows_a_new_default(shop):
+    shop.source("""create table items(id int primary key, a int default 1,
+        v int as (default(a) + 1)); insert into items(id) values (1)""")
+    shop.start_copy("items")
+    shop.apply("items", "alter table items alter a set default 5")
 
 
 main()

@@ -218,4 +218,12 @@ def json_above_the_packet_limit_is_not_read_as_empty(shop):
     assert done.returncode == 2 and "max_allowed_packet" in done.stdout, done
 
 
+@scenario
+def columns_with_one_adjusted_name_are_a_problem(shop):
+    shop.source("create table people(id int primary key, `姓名` text, `地址` text)")
+    shop.capture = {"format": "debezium", "field.name.adjustment.mode": "avro"}
+    shop.run()
+    shop.reports("shop.people has the columns 姓名 and 地址", "avro_unicode")
+
+
 main()

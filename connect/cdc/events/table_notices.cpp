@@ -21,6 +21,18 @@ bool is_power_of_ten(std::uint64_t number) {
     return number == 1;
 }
 
+// "A and B" if the fields of these two columns have the same name; otherwise empty.
+std::string find_namesakes(const relation& table, const event_options& options) {
+    std::map<std::string, std::string_view> columns;  // by field
+    for (const auto& each : table.columns) {
+        if (!options.columns.captures(table, each)) continue;
+        const auto [found, is_first] =
+            columns.try_emplace(field_name_of(each.name, options), each.name);
+        if (!is_first) return std::string(found->second) + " and " + each.name;
+    }
+    return {};
+}
+
 }  // namespace
 
 // Who leaves {table} out wants one topic for all.
@@ -52,27 +64,29 @@ void table_notices::begins(const table_schema& table) {
 
 name_notice check_avro_names(const relation& table, const event_options& options) {
     if (!options.avro_values && !options.avro_keys) return {};
-    std::map<std::string, std::string, std::less<>> columns;  // by field
+    if (const auto both = find_namesakes(table, options); !both.empty())
+        return {name_of(table) + ": the columns " + both +
+                    " have the same name in Avro; set field.name.adjustment.mode = "
+                    "\"avro_unicode\"",
+                true};
     std::string renamed;
     for (const auto& each : table.columns) {
-        if (!options.columns.captures(table, each)) continue;
-        const auto [found, is_first] =
-            columns.try_emplace(field_name_of(each.name, options), each.name);
-        if (!is_first) {
-            return {name_of(table) + ": the columns " + found->second + " and " + each.name +
-                        " have the same name in Avro; set field.name.adjustment.mode = "
-                        "\"avro_unicode\"",
-                    true};
-        }
-        if (found->first != each.name)
-            renamed.append(", ").append(each.name).append(" to ").append(found->first);
+        const auto field = field_name_of(each.name, options);
+        if (options.columns.captures(table, each) && field != each.name)
+            renamed.append(", ").append(each.name).append(" to ").append(field);
     }
     if (renamed.empty()) return {};
     return {name_of(table) + ": columns are renamed for Avro: " + renamed.substr(2) +
             ". Use the adjusted names in smt steps, sinks and SQL"};
 }
 
-std::string find_flat_collision(const relation& table, const event_options& options) {
+std::string find_field_collision(const relation& table, const event_options& options) {
+    // check_avro_names() reports the collisions in Avro.
+    const bool has_avro = options.avro_values || options.avro_keys;
+    if (const auto both = has_avro ? "" : find_namesakes(table, options); !both.empty())
+        return "table " + name_of(table) + " has the columns " + both +
+               ", whose fields have the same name; set field.name.adjustment.mode = "
+               "\"avro_unicode\"";
     if (options.format != event_format::flat) return {};
     for (const auto* name : {"__deleted", "__op", "__table", "__lsn", "__source_ts_ms"}) {
         const auto found = std::ranges::find(table.columns, name, &column::name);

@@ -34,8 +34,9 @@ struct name_notice {
 };
 name_notice check_avro_names(const relation& table, const event_options& options);
 
-// Reports a captured column with the name of a field that format = "flat" adds; empty if none has.
-std::string find_flat_collision(const relation& table, const event_options& options);
+// Reports a column whose field has the name of another column's, or of one that format = "flat"
+// adds. Empty if there is none.
+std::string find_field_collision(const relation& table, const event_options& options);
 
 class table_notices {
   public:

@@ -105,10 +105,10 @@ void option_reader::add_tables(std::string_view option, list_kind kind, table_fi
     }
 }
 
-void option_reader::read_table_globs(table_filter& into) const {
+void option_reader::read_table_globs(table_filter& into, language of) const {
     for (const auto& each : from_.list("tables")) {
         const bool exclude = each.starts_with('!');
-        auto made = pattern("tables", qualified(each.substr(exclude ? 1 : 0), 0), language::glob);
+        auto made = pattern("tables", qualified(each.substr(exclude ? 1 : 0), 0), of);
         if (made) into.add({std::move(*made), false, exclude});
     }
     for (const auto* each : {"table.include.list", "table.exclude.list"})

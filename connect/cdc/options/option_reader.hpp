@@ -53,7 +53,7 @@ class option_reader {
     void add_tables(std::string_view option, list_kind kind, table_filter& into) const;
 
     // The option `tables`.
-    void read_table_globs(table_filter& into) const;
+    void read_table_globs(table_filter& into, language of = language::glob) const;
     // table.include.list and table.exclude.list.
     void read_table_lists(table_filter& into) const;
     gap_action read_gap_action() const;

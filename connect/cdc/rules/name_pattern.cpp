@@ -18,6 +18,16 @@ std::string_view missing_part(std::string_view pattern, std::size_t parts) {
     return pattern != "*" && names_table ? "public" : "*";
 }
 
+// Tries each further dot as the end of the schema's name.
+bool matches_dotted(std::string_view pattern, std::span<const std::string_view> parts) {
+    for (auto dot = pattern.find('.'); dot != pattern.npos; dot = pattern.find('.', dot + 1)) {
+        if (base::glob_matches(pattern.substr(0, dot), parts[0]) &&
+            base::glob_matches(pattern.substr(dot + 1), parts[1]))
+            return true;
+    }
+    return false;
+}
+
 bool is_system_schema(std::string_view name) {
     return name == "pg_catalog" || name == "information_schema" || name.starts_with("pg_toast") ||
            name.starts_with("pg_temp_");
@@ -47,6 +57,7 @@ struct name_pattern::compiled {
     std::string option;
     std::optional<base::regex> expression;  // none: a glob
     bool ignores_case = false;
+    bool allows_dots = false;
 };
 
 std::expected<name_pattern, std::string> name_pattern::compile(std::string_view text, language of,
@@ -55,6 +66,7 @@ std::expected<name_pattern, std::string> name_pattern::compile(std::string_view 
     made->text = text;
     made->option = option;
     made->ignores_case = of == language::glob_ignoring_case;
+    made->allows_dots = of == language::dotted_glob;
     if (text.empty()) return std::unexpected("an empty pattern matches nothing");
     if (of == language::regular_expression) {
         auto expression = base::regex::compile(text, {.ignores_case = true});
@@ -76,6 +88,8 @@ bool name_pattern::matches(std::span<const std::string_view> parts) const {
         return glob_matches(base::lower(compiled_->text),
                             std::vector<std::string_view>(lower.begin(), lower.end()));
     }
+    if (compiled_->allows_dots && parts.size() == 2 && matches_dotted(compiled_->text, parts))
+        return true;
     if (!compiled_->expression) return glob_matches(compiled_->text, parts);
     std::string full;
     for (const auto each : parts) {

@@ -17,7 +17,8 @@ bool glob_matches(std::string_view pattern, std::span<const std::string_view> pa
 
 class name_pattern {
   public:
-    enum class language { glob, glob_ignoring_case, regular_expression };
+    // With `dotted_glob`, the name of a table's schema may contain dots.
+    enum class language { glob, dotted_glob, glob_ignoring_case, regular_expression };
     // The error is a sentence.
     static std::expected<name_pattern, std::string> compile(std::string_view text, language of,
                                                             std::string_view option = {});

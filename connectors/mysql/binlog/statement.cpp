@@ -35,8 +35,9 @@ void read_added_column(token_reader& tokens, statement& into) {
     for (const int level = tokens.depth();
          !tokens.at_end() && (tokens.depth() > level || !tokens.is(","));) {
         const bool is_default = tokens.is("default");
-        const bool has_value =
-            tokens.is("not as generated auto_increment serial primary key timestamp");
+        // Without explicit_defaults_for_timestamp, a TIMESTAMP is NOT NULL by default.
+        const bool has_value = tokens.is("not as generated auto_increment serial primary key") ||
+                               (tokens.is("timestamp") && !has_ahead(tokens, "null"));
         into.may_drop_rows |= tokens.is("unique key check references");
         tokens.take();
         if (has_value || (is_default && !tokens.is("null")))

@@ -45,6 +45,12 @@ result<> read_key(session& server, const table_name& name, std::vector<std::stri
     return {};
 }
 
+// These engines show rows that are stored elsewhere.
+bool is_foreign_engine(const std::string& engine) {
+    constexpr std::string_view engines[] = {"federated", "connect", "spider", "sphinx", "oqgraph"};
+    return std::ranges::count(engines, base::lower(engine)) > 0;
+}
+
 }  // namespace
 
 bool is_system_database(std::string_view name) {
@@ -54,7 +60,7 @@ bool is_system_database(std::string_view name) {
 
 result<std::vector<catalog_table>> list_tables(session& server) {
     const auto rows = server.query(
-        "SELECT TABLE_SCHEMA, TABLE_NAME, ENGINE, TABLE_TYPE, TABLE_ROWS FROM "
+        "SELECT TABLE_SCHEMA, TABLE_NAME, ENGINE, TABLE_ROWS FROM "
         "information_schema.TABLES WHERE TABLE_TYPE IN "
         "('BASE TABLE', 'SYSTEM VERSIONED') AND TABLE_SCHEMA NOT IN ('mysql', 'sys', "
         "'performance_schema')");
@@ -62,10 +68,8 @@ result<std::vector<catalog_table>> list_tables(session& server) {
     std::vector<catalog_table> out;
     for (const auto& row : *rows) {
         if (!is_system_database(row[0]))
-            out.push_back({{row[0], row[1]},
-                           row[2],
-                           row[3] != "BASE TABLE",
-                           base::parse_number<std::int64_t>(row[4]).value_or(0)});
+            out.push_back(
+                {{row[0], row[1]}, row[2], base::parse_number<std::int64_t>(row[3]).value_or(0)});
     }
     std::ranges::sort(out, {}, &catalog_table::name);
     return out;
@@ -81,7 +85,17 @@ result<described_table> describe_table(session& server, const table_name& name) 
     if (table->front()[1] == "SYSTEM VERSIONED")
         return std::unexpected(
             error{"table " + name.text() + " is system-versioned, which Weir cannot capture",
-                  error_kind::permanent, system_versioned_code});
+                  error_kind::permanent, unsupported_table_code});
+    if (base::equals_ignoring_case(table->front()[0], "MRG_MyISAM"))
+        return std::unexpected(error{"table " + name.text() +
+                                         " is a MERGE table, whose changes the binlog may assign "
+                                         "to its parts; Weir can capture neither it nor its parts",
+                                     error_kind::permanent, unsupported_table_code});
+    if (is_foreign_engine(table->front()[0]))
+        return std::unexpected(error{"table " + name.text() + " has the engine " +
+                                         table->front()[0] +
+                                         ", so its rows may change without events in the binlog",
+                                     error_kind::permanent, unsupported_table_code});
     out.is_innodb = table->front()[0] == "InnoDB";
     const auto rows = server.query(
         "SELECT COLUMN_NAME, COLUMN_TYPE, IS_NULLABLE, CHARACTER_SET_NAME, COLUMN_DEFAULT IS NULL, "
@@ -95,7 +109,7 @@ result<described_table> describe_table(session& server, const table_name& name) 
         if (!column)
             return fail("column " + row[0] + " of " + name.text() + " has the type " + row[1] +
                         ", which Weir cannot decode. If it is a time in an old format, ALTER TABLE "
-                        "... FORCE converts it");
+                        "... FORCE converts it; change YEAR(2) to YEAR");
         column->name = row[0];
         column->is_nullable = row[2] == "YES";
         if (column->kind == column_kind::text || !column->labels.empty())

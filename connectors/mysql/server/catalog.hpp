@@ -9,7 +9,6 @@ namespace weir::connectors::mysql {
 struct catalog_table {
     table_name name;
     std::string engine = {};
-    bool is_system_versioned = false;
     std::int64_t rows_estimate = 0;
 };
 bool is_system_database(std::string_view name);
@@ -23,8 +22,9 @@ struct described_table {
     std::vector<std::string> prefixes = {};  // likewise: the indexed length; empty if it is all
     std::map<std::string, std::vector<std::string>> unique_indexes = {};  // empty without a key
 };
-// The code of describe_table()'s error for such a table. Servers use no codes below 1000.
-constexpr unsigned system_versioned_code = 1;
+// The code of describe_table()'s error for a kind of table that Weir cannot capture. Servers use no
+// codes below 1000.
+constexpr unsigned unsupported_table_code = 1;
 // Has no columns if the table does not exist. A permanent error names what Weir cannot decode.
 result<described_table> describe_table(session& server, const table_name& name);
 

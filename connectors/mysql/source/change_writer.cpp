@@ -188,7 +188,8 @@ void change_writer::write_truncate(table_state& table) {
     const auto relation = table.relation ? *table.relation : with_.events.describe(table);
     const bool is_written = write_change({.op = cdc::operation::truncate, .of = &relation},
                                          cdc::earlier_delivery::none);
-    if (is_written && table.has_records) with_.events.check_truncate(table);
+    if (is_written && (!table.has_records || with_.events.check_truncate(table)))
+        with_.events.end_difference(table);
 }
 
 result<> change_writer::take_event(const cdc::logged_message& logged) {
@@ -216,6 +217,10 @@ result<> change_writer::take_event(const cdc::logged_message& logged) {
         if (event_.op == cdc::operation::update && !is_readable)
             with_.cascades.act(graph.after_update(table_->name, nullptr), table_->name);
     }
+    if (!is_readable && table_->is_signal_table && event_.op == cdc::operation::create)
+        task.note_doubt("a signal in " + table_->name.text() +
+                        " was skipped, because binlog_row_metadata or binlog_row_image was not "
+                        "FULL; correct that, and send it again");
     if (!is_readable) return {};
     if (table_->is_captured) adopt(*table_);
     if (rows_.open(event_, *table_->layout)) return {};

@@ -46,17 +46,38 @@ class setting_checker {
     const server_facts& facts_;
 };
 
-void check_filters(const server_facts& facts, std::span<const catalog_table> captured,
-                   std::vector<finding>& into) {
+bool is_literal(const std::string& name) {
+    return !name.empty() && name.find_first_of("*?.[(|\\+^$") == std::string::npos;
+}
+
+// The pattern's parts before and after its first dot.
+table_name parts_of(const cdc::table_filter::entry& entry) {
+    const auto& text = entry.pattern.text();
+    const auto dot = std::min(text.find('.'), text.size());
+    table_name out = {text.substr(0, dot), text.substr(std::min(dot + 1, text.size()))};
+    if (out.database.ends_with('\\')) out.database.pop_back();
+    return out;
+}
+
+void check_filters(const server_facts& facts, const source_settings& settings,
+                   std::span<const catalog_table> captured, std::vector<finding>& into) {
     std::set<std::string> databases;
+    // A database may have no table yet. Debezium's lists ignore case, so they name none exactly.
+    for (const auto& each : settings.tables.entries()) {
+        auto name = parts_of(each);
+        const auto& option = each.pattern.option();
+        if (!each.exclude && (option == "tables" || option == "dsn") && is_literal(name.database) &&
+            !name.table.contains('.'))
+            databases.insert(std::move(name.database));
+    }
     for (const auto& each : captured)
         databases.insert(each.name.database);
     const bool has_includes = !facts.included_databases.empty();
     if (has_includes || !facts.ignored_databases.empty())
-        into.push_back({severity::warning,
-                        std::string(has_includes ? "binlog_do_db" : "binlog_ignore_db") +
-                            " is set, so the binlog lacks the TRUNCATE and ALTER of a session "
-                            "whose default database it hides. Remove it from my.cnf"});
+        into.push_back({.text = std::string(has_includes ? "binlog_do_db" : "binlog_ignore_db") +
+                                " is set, so the binlog lacks the TRUNCATE and ALTER of a session "
+                                "whose default database it hides. Remove it from my.cnf",
+                        .hides_tables = true});
     for (const auto& each : databases) {
         if (!facts.hides_database(each)) continue;
         into.push_back(
@@ -92,12 +113,7 @@ void check_pattern(session& server, const cdc::table_filter::entry& entry,
                    std::span<const catalog_table> captured, const std::string& account,
                    std::vector<finding>& into) {
     const auto& text = entry.pattern.text();
-    const auto is_literal = [](const std::string& name) {
-        return !name.empty() && name.find_first_of("*?.[(|\\+^$") == std::string::npos;
-    };
-    const auto dot = std::min(text.find('.'), text.size());
-    table_name name = {text.substr(0, dot), text.substr(std::min(dot + 1, text.size()))};
-    if (name.database.ends_with('\\')) name.database.pop_back();
+    const auto name = parts_of(entry);
     const bool names_database = is_literal(name.database);
     const bool names_table = is_literal(name.table);
     // A grant may cover a pattern of databases. For other patterns, only a global one is certain.
@@ -130,6 +146,23 @@ void check_pattern(session& server, const cdc::table_filter::entry& entry,
                         .option = "tables",
                         .hides_tables = is_denied});
     }
+}
+
+// A misspelled exclusion publishes its table.
+result<> check_exclusions(session& server, const source_settings& settings,
+                          std::vector<finding>& into) {
+    const auto& entries = settings.tables.entries();
+    if (std::ranges::none_of(entries, &cdc::table_filter::entry::exclude)) return {};
+    const auto all = list_tables(server);
+    if (!all) return pass(all);
+    for (const auto& each : entries) {
+        if (each.exclude && !matches_any(each, *all) &&
+            !is_system_database(parts_of(each).database))
+            into.push_back({.text = "the exclusion " + each.pattern.text() +
+                                    " matches no table that the user can see",
+                            .option = "tables"});
+    }
+    return {};
 }
 
 class column_checker {
@@ -168,6 +201,8 @@ class column_checker {
         if (auto names = check_avro_names(relation, options); !names.text.empty())
             into_.push_back({names.is_collision ? severity::stops_new_source : severity::warning,
                              std::move(names.text), "tables"});
+        if (auto collision = find_field_collision(relation, options); !collision.empty())
+            warn("tables", std::move(collision));
         const bool has_long =
             !settings_.has_precise_unsigned && options.format != cdc::event_format::exact;
         for (const auto& each : definition.columns) {
@@ -352,7 +387,7 @@ std::vector<finding> setting_findings(const server_facts& facts, const source_se
                                        " excludes nothing; write !" + base::lower(text),
                                    "tables"});
     }
-    check_filters(facts, captured, check.found);
+    check_filters(facts, settings, captured, check.found);
     return std::move(check.found);
 }
 
@@ -417,14 +452,9 @@ result<std::vector<finding>> table_findings(session& server, const server_facts&
     }
     if (!settings.signals.table.empty()) check_signal_table(server, settings.signals.table, out);
     if (!reads_columns) return out;
+    if (auto checked = check_exclusions(server, settings, out); !checked) return pass(checked);
     for (const auto& each : captured) {
-        if (base::equals_ignoring_case(each.engine, "MRG_MyISAM"))
-            out.push_back({severity::stops_new_source,
-                           "table " + each.name.text() +
-                               " is a MERGE table, and the binlog names either it or its part for "
-                               "a change. Exclude both in tables",
-                           "tables"});
-        else if (each.engine != "InnoDB")
+        if (each.engine != "InnoDB")
             out.push_back({severity::warning,
                            "table " + each.name.text() + " has the engine " + each.engine +
                                ", so its changes are no part of transactions. Run: ALTER TABLE " +

@@ -19,7 +19,7 @@ struct finding {
     std::string_view option = "dsn";
     std::optional<cdc::name_pattern> unused_rule = {};  // it may still match a former name
     bool loses_changes = false;                // the binlog lacks those that are made meanwhile
-    bool hides_tables = false;                 // the catalog may lack captured tables
+    bool hides_tables = false;                 // the catalog or binlog may lack captured tables
     std::optional<table_name> unfit_key = {};  // the text is this table's key_problem()
 };
 

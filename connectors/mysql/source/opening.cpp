@@ -107,9 +107,17 @@ result<> opening::connect(const std::optional<error>& gap) {
         if (secret->empty()) *secret = cdc::random_salt().value_or("");
         if (secret->empty()) return fail("cannot generate a random salt", error_kind::temporary);
     }
+    if (is_finished()) return {};
     if (auto checked = check_backlog_rules(task_); !checked) return checked;
     if (auto read = read_file_facts(); !read) return read;
     return choose_position(gap);
+}
+
+bool opening::is_finished() const {
+    const auto is_known = [&](const auto& each) { return task_.tables.find(each.name) != nullptr; };
+    return task_.settings.snapshot.mode == snapshot_mode::initial_only && task_.stored.reached &&
+           task_.stored.has_surveyed && task_.tables.queue().empty() &&
+           std::ranges::all_of(captured_, is_known);
 }
 
 // Reads the file time and the GTIDs by which judge_resume() detects a reset or restored binlog.
@@ -364,7 +372,8 @@ void opening::survey() {
                              : starts_over_ ? read_kind::initial
                                             : read_kind::repair);
         if (reads && !starts_over_) table.reads.front().added_at = task_.facts.end;
-        table.has_records |= is_takeover;
+        // Its readers may have got the existing rows in another way.
+        table.has_records |= !reads;
         table.has_changes = false;
     }
     events_.follow_left_topics();

@@ -103,12 +103,12 @@ class settings_reader : cdc::option_reader {
 
     void tables() {
         auto& to = out_.tables;
-        read_table_globs(to);
+        read_table_globs(to, language::dotted_glob);
         add_tables("database.include.list", {.of_schema = true}, to);
         add_tables("database.exclude.list", {.of_schema = true, .exclude = true}, to);
         read_table_lists(to);
         if (!std::ranges::all_of(to.entries(), &cdc::table_filter::entry::exclude)) return;
-        if (auto own = pattern("dsn", default_schema_ + ".*", language::glob))
+        if (auto own = pattern("dsn", default_schema_ + ".*", language::dotted_glob))
             to.add({std::move(*own)});
     }
 

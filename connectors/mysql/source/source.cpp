@@ -49,6 +49,13 @@ sdk::outcome mysql_source::committed(std::uint64_t batches) {
 result<> mysql_source::open() {
     if (auto connected = opening_.connect(std::exchange(gap_, std::nullopt)); !connected)
         return connected;
+    if (opening_.is_finished()) {
+        // If the survey queues a read, the next poll connects again.
+        opening_.survey();
+        if (has_ended()) task_.host.info("the snapshot has read all tables");
+        close();
+        return {};
+    }
     auto run = stream_run::open({task_, events_, requests_, history_, log_});
     if (!run) return pass(run);
     opening_.survey();

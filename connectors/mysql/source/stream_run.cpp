@@ -89,7 +89,8 @@ result<> stream_run::watch_gtids() {
     return {};
 }
 
-// Reconnects if a new grant shows further tables. Global grants apply only to new sessions.
+// Reconnects if the catalog shows tables that the stream has not had, as after a new grant.
+// Global grants apply only to new sessions.
 result<> stream_run::watch_grants() {
     if (!task_.may_hide_tables || task_.now_us - grants_watched_us_ < watch_grants_every_us)
         return {};
@@ -99,7 +100,8 @@ result<> stream_run::watch_grants() {
     const auto captured = server ? list_captured(**server, task_.settings) : pass(server);
     if (!captured) return pass(captured);
     for (const auto& each : *captured) {
-        if (!task_.listed_tables.contains(each.name) && task_.tables.find(each.name) == nullptr)
+        if (task_.listed_tables.contains(each.name)) continue;
+        if (task_.tables.find(each.name) == nullptr || !task_.grant_problem.empty())
             return fail("table " + each.name.text() + " has become visible", error_kind::temporary);
     }
     return {};

@@ -26,6 +26,14 @@ bool agrees(const column_definition& mapped, const column_definition& known) {
                                : mapped.size == 16 && (known.kind == uuid || known.kind == inet6);
 }
 
+// The definition may be from information_schema, which shows ? for a character beyond U+FFFF.
+bool may_lack_characters(const table_definition& table) {
+    return std::ranges::any_of(table.columns, [](const column_definition& column) {
+        return std::ranges::any_of(column.labels,
+                                   [](const auto& each) { return each.contains('?'); });
+    });
+}
+
 }  // namespace
 
 result<std::shared_ptr<bound_table>> table_binder::bind(std::string_view body) {
@@ -62,7 +70,8 @@ result<> table_binder::read_layout(std::string_view body, bound_table& into) {
     }
     const auto* known = task_.tables.find(into.name);
     const bool knows_columns = known != nullptr && known->definition && !known->ddl.is_altered &&
-                               fits_storage(*map, *known->definition);
+                               fits_storage(*map, *known->definition) &&
+                               !may_lack_characters(*known->definition);
     if (!map->has_names && !knows_columns)
         return fail("its table map has no column names, because binlog_row_metadata was not FULL");
     auto definition =
@@ -95,9 +104,9 @@ result<> table_binder::add_catalog_facts(const table_name& name, table_definitio
         state != nullptr ? state->definition.value_or(table_definition()) : table_definition();
     if (known.columns.empty() || state->ddl.is_altered) {
         auto now = describe_table(*task_.server, name);
-        // The rows of a system-versioned table include its history.
+        // Its rows in the binlog are not the table's, although they can be decoded.
         if (!now && (now.error().kind == error_kind::temporary ||
-                     now.error().code == system_versioned_code))
+                     now.error().code == unsupported_table_code))
             return pass(now);
         const auto& columns = now ? now->definition.columns : known.columns;
         // For a table that has changed again, each column takes the first source that agrees.

@@ -140,7 +140,8 @@ result<row_effect> effect_on_generated_columns(session& server, const table_stat
         *generated, [&](const auto& each) { return depends_on_session(each, table); });
     auto out = row_effect::none;
     for (const auto& each : *generated) {
-        if (!changes_inputs && !(each.is_stored && is_unstable)) continue;
+        const bool reads_default = base::lower(each.expression).contains("default(");
+        if (!changes_inputs && !reads_default && !(each.is_stored && is_unstable)) continue;
         const auto is_same = [&](std::size_t index) {
             return table.definition->columns[index].name == each.name;
         };

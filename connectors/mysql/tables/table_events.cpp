@@ -85,10 +85,10 @@ void table_events::adopt(table_state& table, const table_definition& definition,
 }
 
 void table_events::check_field_names(table_state& table, const cdc::relation& relation) {
-    auto collision = find_flat_collision(relation, task_.settings.events);
-    if (collision == table.flat_collision) return;
+    auto collision = find_field_collision(relation, task_.settings.events);
+    if (collision == table.field_collision) return;
     if (!collision.empty()) task_.host.warn(collision);
-    table.flat_collision = std::move(collision);
+    table.field_collision = std::move(collision);
     task_.tables.note_status(table);
 }
 
@@ -213,8 +213,12 @@ void table_events::truncate(table_state& table) {
     }
     table.skipped = 0;
     table.was_truncated |= table.has_records;
-    table.has_records = table.has_changes = table.has_extra_rows = false;
-    table.key_values.has_zero_date = table.key_values.has_epoch = false;
+    table.has_records = table.has_changes = false;
+    end_difference(table);
+}
+
+void table_events::end_difference(table_state& table) {
+    table.key_values.has_zero_date = table.key_values.has_epoch = table.has_extra_rows = false;
     table.difference.clear();
     task_.tables.note_status(table);
 }

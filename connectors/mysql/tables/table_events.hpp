@@ -60,6 +60,8 @@ class table_events {
     // After a truncate event: whether it is certain to pass the steps. If not, that is a problem.
     bool check_truncate(table_state& table);
     void note_difference(table_state& table, std::string reason, bool has_extra_rows);
+    // A truncate event has emptied the topic.
+    void end_difference(table_state& table);
 
   private:
     void read_again(table_state& table, row_effect effect, const std::string& reason);

@@ -36,7 +36,7 @@ class capture_judgement {
             judge_taken_keys(*each, steps);
             if (const auto shared = topics.add(each->of, settings_.events))
                 out_.warn("topic", *shared);
-            if (const auto text = find_flat_collision(each->of, settings_.events); !text.empty())
+            if (const auto text = find_field_collision(each->of, settings_.events); !text.empty())
                 out_.warn("format", text, run_effect::problem);
             const auto names = check_avro_names(each->of, settings_.events);
             if (names.is_collision) {
