@@ -3,6 +3,7 @@ leaves a copy that programs can write to. Method: damage the copy behind the sin
 MySQL without a binlog, and run both verbs."""
 import contextlib
 import os
+import re
 import threading
 
 from mysql_pipeline import ITEMS, main, numbers
@@ -10,6 +11,7 @@ from mysql_server import execute
 from node import WEIR
 from pipeline_process import weir
 from postgres_capture import component
+from sync_edits import problem
 from sync_pair import Database, full_scenario, scenario
 
 TYPED = """create table typed(id bigint unsigned primary key, doc json, price decimal(8, 3),
@@ -252,6 +254,42 @@ def compares_iceberg_tables(shop):
     unlogged(shop, "delete from items where id = 1; update typed set day = null where id > 1")
     expect_findings(shop, 1, "items: extra id=1", "typed: different id=18446744073709551615: day",
                     sink="lake")
+
+
+def start_into(shop, tables, **sink):
+    """Starts the copy into tables that the user has created."""
+    shop.target("create schema shop;" + tables)
+    shop.more = shop.sink("copy", sink)
+    shop.run()
+
+
+@full_scenario
+def existing_columns_that_alter_values_are_a_problem(shop):
+    shop.source("""create table t(id int primary key, name varbinary(9), flags bit(8), code char(3),
+            at datetime, price decimal(8, 3), uid char(36), state enum('a'), n int, day datetime);
+        insert into t(id, name) values (1, 'Alice')""")
+    start_into(shop, """create table shop.t(id bigint primary key, name text, flags bigint,
+        code int, at date, price numeric(8, 1), uid uuid, state char(1), n numeric,
+        day timestamp)""")
+    problem(shop, "copy", "column price")
+    found = set(re.findall(r"column (\w+) of table shop.t has", shop.weir.page("/health")))
+    assert found == {"name", "flags", "code", "at", "price"}, found
+    done = weir("verify", "copy", "--file", shop.weir.file)
+    assert done.returncode and "column name is not compared" in done.stdout, done
+
+
+@full_scenario
+def a_name_in_lower_case_gets_no_twin(shop):
+    shop.source("create table Users(id int primary key, firstName text);"
+                "insert into Users values (1, 'Ann')")
+    start_into(shop, "create table shop.Users(id int primary key, firstName text)")
+    problem(shop, "copy", "the target has table shop.users")
+    shop.target('alter table shop.users rename to "Users"')
+    problem(shop, "copy", "the target has column firstname")
+    shop.target('alter table shop."Users" rename to users')
+    shop.more = shop.sink("copy", {"quote.identifiers": False})
+    shop.restart()
+    shop.expect("select * from shop.users", (1, "Ann"))
 
 
 main()

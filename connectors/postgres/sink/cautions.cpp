@@ -36,14 +36,18 @@ bool lacks_digits(const target_column& column, const outline_column& source) {
     return may_round(column) && source.digits && *source.digits > digits_of(column.base_type);
 }
 
-std::string caution_of(const target_column& column, const outline_column& source, bool is_exact) {
-    if (column.is_generated) return "is generated, so the source's values are not written";
-    const auto& type = is_exact ? column.base_type : column.cast_type;
-    // A timestamp in milliseconds has 0 to 3 digits in the source, and one in microseconds more.
+// A timestamp in milliseconds has 0 to 3 digits in the source, and one in microseconds more.
+bool has_fewer_digits(const target_column& column, const outline_column& source) {
     const bool is_coarser = column.family == type_family::decimal ||
                             (column.family == type_family::timestamp && source.digits > 3 &&
                              digits_of(column.base_type) <= 3);
-    if (is_coarser && lacks_digits(column, source))
+    return is_coarser && lacks_digits(column, source);
+}
+
+std::string caution_of(const target_column& column, const outline_column& source, bool is_exact) {
+    if (column.is_generated) return "is generated, so the source's values are not written";
+    const auto& type = is_exact ? column.base_type : column.cast_type;
+    if (has_fewer_digits(column, source))
         return "has the type " + column.base_type + ", which has fewer digits than the source's";
     if (!may_round(column) || source.base_type().ends_with(type)) return {};
     if (column.family == type_family::decimal && source.base_type().starts_with("numeric") &&
@@ -271,6 +275,35 @@ bool has_several_notations(const outline_column& records, const target_column& c
     if (!is_text(column.cast_type) || column.is_array) return false;
     return type.ends_with("[]") || type.starts_with("time") || type == "date" ||
            type == "interval" || type == "bytea";
+}
+
+std::vector<std::string> mismatches_of(const outline_change& change, const target_table& table) {
+    std::vector<std::string> out;
+    const bool is_exact = change.now.is_exact;
+    for (const auto& each : change.now.columns) {
+        const auto index = table.index_of(each.name);
+        if (!index || change.before.find(each.name) != nullptr) continue;
+        const auto& column = table.columns[*index];
+        const auto& type = each.base_type();
+        if (column.base_type == type) continue;
+        const bool is_number =
+            column.family == type_family::number || column.family == type_family::decimal;
+        // Without `exact`, a string may be a decimal, and encoded_bytes_of() reports bytes.
+        const bool parses_text =
+            is_exact && is_text(type) && (is_number || column.family == type_family::bytea);
+        const bool is_misread = parses_text || takes_for_number(column, type, is_exact) ||
+                                (type == "bytea" && is_text(column.cast_type));
+        const bool loses_time = column.family == type_family::date && type.starts_with("timestamp");
+        const bool is_rounded =
+            is_exact ? rounds(column, type) : loses_time || has_fewer_digits(column, each);
+        if (is_misread || is_rounded)
+            out.push_back("column " + each.name + " of table " + table.name.text() +
+                          " has the type " + column.declared_type +
+                          ", which rounds or alters the source's values; run: ALTER TABLE " +
+                          table.name.quoted() + " ALTER COLUMN " + column.quoted + " TYPE " + type +
+                          (is_misread ? " USING NULL; " : "; "));
+    }
+    return out;
 }
 
 std::vector<std::string> undone_roundings_of(const outline_change& change,

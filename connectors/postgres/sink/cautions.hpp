@@ -33,6 +33,8 @@ std::string exposure_of(const outline_change& change, const sink_options& option
 // finer.
 std::vector<std::string> roundings_of(const outline_change& change, const target_table& table,
                                       bool is_captured);
+// Like roundings_of(), for each new column of the records whose column existed with an unfit type.
+std::vector<std::string> mismatches_of(const outline_change& change, const target_table& table);
 // Whether two programs may store different values in the column for one value of the records.
 bool has_several_notations(const outline_column& records, const target_column& column);
 // The texts of roundings_of() that no longer hold, because the change undoes an earlier one.

@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "base/text/ascii.hpp"
+#include "connect/cdc/event_parts.hpp"
+
 namespace weir::connectors::postgres {
 namespace {
 
@@ -16,6 +19,32 @@ void set_superseded(table_notes& notes, table_feed& feed, std::int64_t time_ms) 
     if ((known == 0) == (time_ms == 0)) return;
     known = time_ms;
     notes.note_change(*feed.noted);
+}
+
+database_result<std::string> find_folded_namesake(sql_session& target, table_set& tables,
+                                                  const table_feed& feed,
+                                                  const outline_change& change) {
+    const auto& name = feed.table->name;
+    const auto describe = [](const std::string& existing, const std::string& wanted) {
+        return "the target has " + existing + ", but the source calls it " + wanted +
+               "; set quote.identifiers = false to write names in lower case, or create " + wanted;
+    };
+    if (!feed.table->writer) {
+        const target_name folded = {base::lower(name.schema), base::lower(name.table)};
+        const auto is_copy = [&](const table_feed* each) { return each->table->name == folded; };
+        if (folded == name || std::ranges::any_of(tables.all_feeds(), is_copy)) return "";
+        const auto found = read_target_table(target, folded);
+        if (!found) return std::unexpected(found.error());
+        return *found ? describe("table " + folded.text(), name.quoted()) : "";
+    }
+    const auto& table = feed.table->writer->table();
+    for (const auto& each : change.now.columns) {
+        const auto folded = base::lower(each.name);
+        if (!table.index_of(each.name) && table.index_of(folded) && !change.before.find(folded))
+            return describe("column " + folded + " in table " + name.text(),
+                            connection::identifier(each.name));
+    }
+    return "";
 }
 
 }  // namespace
@@ -47,6 +76,22 @@ database_result<void> follow_format(table_set& tables, table_feed& feed, std::in
         set_superseded(tables.notes(), feed, is_later ? 0 : other_ms);
         set_superseded(tables.notes(), other, is_later ? feed.last_event_ms : 0);
     }
+    return {};
+}
+
+bool is_from_mysql(const weir_record& record) {
+    const auto connector = source_member(record, "connector");
+    return connector == "mysql" || connector == "mariadb";
+}
+
+database_result<void> check_folded_names(sql_session& target, table_set& tables, table_feed& feed,
+                                         const outline_change& change) {
+    const auto found = find_folded_namesake(target, tables, feed, change);
+    if (!found) return std::unexpected(found.error());
+    if (found->empty()) return {};
+    if (change.now.is_exact) return obstacle(*found);
+    // Pipelines with Debezium's events must keep running.
+    tables.notes().note_difference(*feed.noted, *found + "; ");
     return {};
 }
 

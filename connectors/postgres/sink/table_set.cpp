@@ -342,6 +342,11 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
     if (auto flushed = flush(table); !flushed) return flushed;
     const auto known = outline_before(feed, now);
     const auto before = known.value_or(table_outline());
+    const bool is_mysql = is_from_mysql(record);
+    if (is_mysql) {
+        auto checked = check_folded_names(database_.session(), *this, feed, {before, now});
+        if (!checked) return checked;
+    }
     if (!table.writer && !feed.stored.definition.empty())
         host_.warn("table " + table.name.text() +
                    " is gone with its rows; to get them again, run weir snapshot");
@@ -385,16 +390,22 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
     if (!plan) return std::unexpected(plan.error());
     note_columns(feed, *plan);
     if (keys == key_change::may_delete_rows) {
-        const auto is_emptied = has_no_rows(table);
-        if (!is_emptied) return std::unexpected(is_emptied.error());
-        if (*is_emptied) notes_.note_key_loss(*feed.noted);
-        table.has_deleted |= *is_emptied;
+        if (auto checked = check_key_loss(feed); !checked) return checked;
     }
     if (!plan->steps.empty()) {
         table.has_deleted |= now.is_exact;  // a step may have emptied it
         if (auto loaded = reload(table); !loaded) return loaded;
     }
     if (table.writer) check_types(*this, feed, {before, now}, *plan);
+    if (table.writer && is_mysql) check_existing_columns(notes_, feed, {before, now});
+    return {};
+}
+
+database_result<void> table_set::check_key_loss(table_feed& feed) {
+    const auto is_emptied = has_no_rows(*feed.table);
+    if (!is_emptied) return std::unexpected(is_emptied.error());
+    if (*is_emptied) notes_.note_key_loss(*feed.noted);
+    feed.table->has_deleted |= *is_emptied;
     return {};
 }
 

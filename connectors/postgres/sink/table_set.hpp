@@ -141,6 +141,7 @@ class table_set {
     std::optional<table_outline> outline_before(const table_feed& feed,
                                                 const table_outline& now) const;
     std::vector<table_outline> waiting_partitions(const table_feed& feed);
+    database_result<void> check_key_loss(table_feed& feed);
     void note_columns(table_feed& feed, evolution_plan& plan);
     void find_later_columns(table_feed& feed, const table_outline& outline,
                             const weir_record& record);

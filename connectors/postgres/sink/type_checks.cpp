@@ -96,6 +96,11 @@ void check_trailing_spaces(table_notes& notes, table_feed& feed, sink_row row) {
     }
 }
 
+void check_existing_columns(table_notes& notes, table_feed& feed, const outline_change& change) {
+    for (const auto& each : mismatches_of(change, feed.table->writer->table()))
+        notes.note_difference(*feed.noted, each);
+}
+
 void check_types(table_set& tables, table_feed& feed, const outline_change& change,
                  const evolution_plan& plan) {
     if (!tables.is_shared(feed)) check_changes(tables.notes(), feed, change, plan);

@@ -10,6 +10,9 @@ namespace weir::connectors::postgres {
 void check_types(table_set& tables, table_feed& feed, const outline_change& change,
                  const evolution_plan& plan);
 
+// For a table of MySQL, whose copy the user may have created with other types.
+void check_existing_columns(table_notes& notes, table_feed& feed, const outline_change& change);
+
 // Postgres rejects a value that is too long for a varchar, unless only spaces are in excess.
 void check_trailing_spaces(table_notes& notes, table_feed& feed, sink_row row);
 

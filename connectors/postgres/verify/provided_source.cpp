@@ -17,6 +17,7 @@ database_result<typed_column> column_of_type(const std::string& type, sql_sessio
     // The result of a query has no modifier.
     found->front().type = type;
     found->front().base_type = type;
+    found->front().is_foreign = true;
     return known[type] = found->front();
 }
 

@@ -26,6 +26,7 @@ struct typed_column {
     std::string field = {};       // its name in the records; empty: what the source makes of `name`
     std::string attributes = {};  // see attributes_of_type
     std::string base_type = {};   // `type` with domains resolved
+    bool is_foreign = false;      // of a database other than Postgres
 };
 
 struct sourced_table {
