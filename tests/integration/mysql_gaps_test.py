@@ -3,6 +3,7 @@ Method: restore, reset and replace real servers, and log statements in place of 
 import json
 import os
 import shutil
+import time
 import urllib.error
 
 from mysql_pipeline import ITEMS, main, mysql_only, only_on
@@ -132,6 +133,7 @@ def a_restored_backup_stays_a_gap(shop):
     server.kill()
     shutil.copytree(data, backup, ignore=shutil.ignore_patterns("socket"))
     server.start()
+    started = int(time.time())
     shop.start_copy("items")
     shop.apply("items", "delete from items where id = 1")
     shop.weir.stop()
@@ -139,6 +141,8 @@ def a_restored_backup_stays_a_gap(shop):
     server.kill()
     shutil.rmtree(data)
     os.rename(backup, data)
+    # The source tells two binlog files of one name apart by the second of their creation.
+    wait_for(lambda: time.time() >= started + 1, SECONDS, "the next second")
     server.start()
     shop.source("update items set n = n + 1;" * 20 + "flush binary logs")
     for _ in range(2):
