@@ -260,6 +260,23 @@ def a_switchover_reports_the_replicas_own_transactions(shop):
 
 
 @full_scenario
+def a_switchover_behind_one_name_is_followed(shop):
+    primary, replica = shop.use_own_server(), shop.add_server()
+    replica.follow(primary)
+    proxy = CutProxy(primary.port)
+    shop.cleanup.callback(proxy.close)
+    shop.capture = {"dsn": primary.dsn().replace(f":{primary.port}/", f":{proxy.port}/")}
+    start_items(shop)
+    primary.sql("set global read_only = 1")
+    replica.catch_up(primary)
+    replica.promote()
+    proxy.target = ("127.0.0.1", replica.port)
+    shop.use(replica)
+    insert(shop, 5, 6)
+    delivered_once(shop, 6)
+
+
+@full_scenario
 def a_successor_with_a_filter_is_a_problem(shop):
     primary, replica = start_pair(shop)
     shop.settle()

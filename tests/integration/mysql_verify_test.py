@@ -292,4 +292,35 @@ def a_name_in_lower_case_gets_no_twin(shop):
     shop.expect("select * from shop.users", (1, "Ann"))
 
 
+@full_scenario
+def existing_columns_that_round_events_are_a_problem(shop):
+    shop.source("""create table t(id int primary key, fine datetime(3), whole datetime,
+            span time(6), code char(3), ratio double, big bigint, price decimal(8, 2),
+            cost decimal(8, 2), x double);
+        insert into t(id, fine, whole, span)
+            values (1, '2020-01-01 10:00:00.5', '2020-01-01 10:00:01', '10:00:00.25')""")
+    shop.capture = {"format": "debezium"}
+    start_into(shop, """create table t(id int primary key, fine timestamp(0), whole timestamp(0),
+        span time(1), code int, ratio numeric(10, 2), big float8, price real, cost numeric(8, 2),
+        x float8)""")
+    problem(shop, "copy", "column fine")
+    found = set(re.findall(r"column (\w+) of table public.t has", shop.weir.trace("copy")))
+    assert found == {"fine", "span", "code", "ratio", "big", "price"}, found
+
+
+@full_scenario
+def cutover_refuses_if_another_host_has_more(shop):
+    primary, replica = shop.use_own_server(), shop.add_server()
+    replica.follow(primary)
+    shop.capture = {"dsn": replica.dsn(primary)}
+    shop.source(ITEMS + ("grant slave monitor on *.* to weir" if primary.is_mariadb else ""))
+    shop.start_copy("items")
+    replica.catch_up(primary)
+    replica.promote()
+    primary.sql("create database heartbeat")
+    replica.sql("insert into shop.items(id) values (9)")
+    output = verb(shop, "cutover", 2)
+    assert "is writable too" in output, output
+
+
 main()

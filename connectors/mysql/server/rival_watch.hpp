@@ -1,5 +1,5 @@
-// rival_watch: notices another host that takes writes while the source stays on a former primary.
-// It asks those hosts on another thread, because a dead one must not hold up the stream.
+// rival_watch: notices another server that takes writes while the source stays on a former primary.
+// It asks the hosts on another thread, because a dead one must not hold up the stream.
 #pragma once
 
 #include <future>
@@ -8,21 +8,23 @@
 
 namespace weir::connectors::mysql {
 
+// A writable server that receives nothing as a replica.
+struct rival {
+    std::string address;
+    server_facts facts;
+};
+
+// Fails if a rival may have transactions that `current` lacks. Blocks.
+result<> refuse_rivals(const connection_settings& login, session& current);
+
 class rival_watch {
   public:
-    // Call it every few seconds. Returns the text of the problem; empty if there is none.
+    // Call it every few seconds. Returns the text of the problem; empty if there is none. Fails
+    // if the host of `current` has come to mean another writable server than `identity`.
     result<std::string> check(const connection_settings& login, session& current,
-                              std::int64_t now_us);
+                              const std::string& identity, std::int64_t now_us);
 
   private:
-    // A writable host that receives nothing as a replica.
-    struct rival {
-        std::string address;
-        server_facts facts;
-    };
-    static std::vector<rival> find_rivals(const connection_settings& login,
-                                          const std::string& current);
-
     std::future<std::vector<rival>> search_;
     std::vector<rival> rivals_;
     std::int64_t checked_us_ = 0;

@@ -121,7 +121,8 @@ result<> stream_run::watch_server() {
     if (!replica) return pass(replica);
     if (const auto known = task_.facts.unlogged_progress(); known && *known != replica->progress)
         return fail("the server has become a replica", error_kind::temporary);
-    const auto rival = task_.rivals.check(task_.settings.login, *task_.server, task_.now_us);
+    const auto rival = task_.rivals.check(task_.settings.login, *task_.server,
+                                          task_.facts.identity(), task_.now_us);
     if (!rival) return pass(rival);
     task_.facts.replica.fault = replica->fault.empty() ? *rival : replica->fault;
     return check_writable();

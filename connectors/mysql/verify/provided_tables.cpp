@@ -4,6 +4,7 @@
 #include "base/text/ascii.hpp"
 #include "connect/sdk/host_settings.hpp"
 #include "connectors/mysql/server/charset_catalog.hpp"
+#include "connectors/mysql/server/rival_watch.hpp"
 #include "connectors/mysql/server/server_facts.hpp"
 #include "connectors/mysql/snapshot/row_query.hpp"
 #include "connectors/mysql/source/findings.hpp"
@@ -151,6 +152,9 @@ class provided_tables final : public sdk::table_provider {
         if (is_cutover_ && !hidden->empty())
             return fail(*hidden + " Or name the wanted tables in the option tables");
         if (auto checked = is_cutover_ ? check_primary(*server_) : result<>(); !checked)
+            return checked;
+        if (auto checked = is_cutover_ ? refuse_rivals(settings_.login, *server_) : result<>();
+            !checked)
             return checked;
         hidden_tables_ = std::move(*hidden);
         auto tables = tree::array();

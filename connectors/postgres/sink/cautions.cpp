@@ -290,12 +290,16 @@ std::vector<std::string> mismatches_of(const outline_change& change, const targe
             column.family == type_family::number || column.family == type_family::decimal;
         // Without `exact`, a string may be a decimal, and encoded_bytes_of() reports bytes.
         const bool parses_text =
-            is_exact && is_text(type) && (is_number || column.family == type_family::bytea);
+            is_text(type) && (is_exact ? is_number || column.family == type_family::bytea
+                                       : column.family == type_family::number);
         const bool is_misread = parses_text || takes_for_number(column, type, is_exact) ||
                                 (type == "bytea" && is_text(column.cast_type));
-        const bool loses_time = column.family == type_family::date && type.starts_with("timestamp");
+        // Without `exact`, a type shows no digits. check_values() finds the times that are rounded.
+        const bool has_digits = column.family != type_family::number &&
+                                column.family != type_family::date && type != "real" &&
+                                type != "double precision";
         const bool is_rounded =
-            is_exact ? rounds(column, type) : loses_time || has_fewer_digits(column, each);
+            !is_exact && has_digits ? has_fewer_digits(column, each) : rounds(column, type);
         if (is_misread || is_rounded)
             out.push_back("column " + each.name + " of table " + table.name.text() +
                           " has the type " + column.declared_type +

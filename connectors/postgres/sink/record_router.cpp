@@ -277,7 +277,7 @@ database_result<void> record_router::add_row(const routed& input, const weir_rec
     const auto row = mapping.row_of(input.record, (is_update || may_update) && !is_literal, tools_);
     if (!row) return bad_record(row.error());
     note_key_text(input, *row, key);
-    check_trailing_spaces(tables_.notes(), input.feed, *row);
+    check_values(tables_.notes(), input.feed, *row);
     if (value.is_text() && tables_.tolerates() && !mapping.takes_text())
         return bad_record(
             std::string("the value is not a JSON object, and the table has no column message") +

@@ -78,21 +78,38 @@ bool loses_spaces(const target_column& column, std::string_view text) {
     return length > length_max && length - spaces <= length_max;
 }
 
+bool loses_fraction(const target_column& column, std::string_view text) {
+    const bool is_time =
+        column.family == type_family::timestamp || column.family == type_family::time;
+    const auto point = is_time && column.modifier >= 0 ? text.find('.') : text.npos;
+    if (point == text.npos) return false;
+    const auto digits =
+        text.substr(point + 1, text.find_first_not_of("0123456789", point + 1) - point - 1);
+    return digits.find_first_not_of('0', static_cast<std::size_t>(column.modifier)) != digits.npos;
+}
+
 }  // namespace
 
-void check_trailing_spaces(table_notes& notes, table_feed& feed, sink_row row) {
+void check_values(table_notes& notes, table_feed& feed, sink_row row) {
     if (!feed.noted->is_copy || !feed.outline) return;
     const auto& table = feed.table->writer->table();
+    const bool checks_times = feed.stored.source.schema.empty();
+    const auto note = [&](const target_column& column, const char* loss) {
+        notes.note_difference(*feed.noted, "column " + column.name + " of table " +
+                                               table.name.text() + " has the type " +
+                                               column.declared_type + ", which has " + loss +
+                                               "; widen it; ");
+    };
     for (std::size_t index = 0; index < table.columns.size(); ++index) {
         const auto& column = table.columns[index];
-        if (row[index].is != cell_state::text || !loses_spaces(column, row[index].text())) continue;
+        if (row[index].is != cell_state::text) continue;
+        if (checks_times && loses_fraction(column, row[index].text()))
+            note(column, "rounded a value");
+        if (!loses_spaces(column, row[index].text())) continue;
         // The padding of char(n) has no meaning.
         const auto* source = feed.outline->find(column.name);
         if (source != nullptr && source->base_type().starts_with("character(")) continue;
-        notes.note_difference(*feed.noted,
-                              "column " + column.name + " of table " + table.name.text() +
-                                  " has the type " + column.declared_type +
-                                  ", which has cut trailing spaces off a value; widen it; ");
+        note(column, "cut trailing spaces off a value");
     }
 }
 

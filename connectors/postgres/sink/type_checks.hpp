@@ -13,7 +13,8 @@ void check_types(table_set& tables, table_feed& feed, const outline_change& chan
 // For a table of MySQL, whose copy the user may have created with other types.
 void check_existing_columns(table_notes& notes, table_feed& feed, const outline_change& change);
 
-// Postgres rejects a value that is too long for a varchar, unless only spaces are in excess.
-void check_trailing_spaces(table_notes& notes, table_feed& feed, sink_row row);
+// Notes the values that Postgres shortens without an error: trailing spaces beyond a varchar, and
+// in Debezium's events of MySQL, the fraction of a time.
+void check_values(table_notes& notes, table_feed& feed, sink_row row);
 
 }  // namespace weir::connectors::postgres
