@@ -100,6 +100,10 @@ constexpr key_rule debezium_binlog[] = {
     ignore("include.schema.changes", "no topic of schema changes is written")
         .by_default("true")
         .unless("false"),
+    ignore("enable.time.adjuster",
+           "years below 100 stay as they are, also in keys; Debezium turns 0001 into 2001")
+        .by_default("true")
+        .unless("false"),
     ignore("database.history*|schema.history.*|inconsistent.schema.handling.mode", no_history),
     ignore("database.connectionTimeZone|database.serverTimezone|driver.connectionTimeZone",
            "TIMESTAMP values are always read in UTC"),

@@ -269,6 +269,7 @@ def prepared_transactions_survive_a_restart(shop):
             shop.apply("items", "insert into items(id) values (6)")
             shop.crash_weir()
             shop.apply("items", "insert into items(id) values (7)")
+            assert "XA transaction is prepared" in shop.weir.page("/connectors/shop/offsets")
         finally:
             undone.cursor().execute("xa rollback 'undone'")
             kept.cursor().execute("xa commit 'kept'")

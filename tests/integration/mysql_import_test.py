@@ -70,6 +70,7 @@ def configurations():
         source = tomllib.loads(text)["source"]["a"]
         assert source["type"] == "mysql" and source["snapshot.mode"] == "no_data", text
         assert "slot" not in text and "only the changes after its start" in text, text
+        assert "years below 100" in text, text
         former = {**usual, "connector.class": MYSQL, "database.server.name": "old",
                   "table.whitelist": "shop.t", "database.history.kafka.topic": "ddl"}
         del former["topic.prefix"]

@@ -1,8 +1,11 @@
 """Goal: a value or key that records cannot show is a problem, and names in any character set reach
 the right table. Method: store such values, and compare the copy and /health with the server."""
+import json
+
 import pymysql
 from mysql_pipeline import GATE, main, mysql_only, numbers, only_on
 from pipeline_process import weir
+from reading import read_to_end
 from sync_pair import EVOLVING, scenario
 
 
@@ -40,7 +43,7 @@ def a_value_that_becomes_null_is_a_problem(shop):
     shop.source("""set sql_mode = ''; create table known(id int primary key, born date);
         create table fine like known; create table streamed(id int primary key, n bigint unsigned);
         insert into known values (1, '2024-02-00'); insert into fine values (1, '0000-00-00')""")
-    shop.capture = {"format": "debezium"}
+    shop.capture = {"format": "debezium", "event.converting.failure.handling.mode": "warn"}
     shop.run()
     shop.reports("shop.known has records that lack the value of column born")
     shop.source(f"insert into streamed values (1, {2 ** 63})")
@@ -51,7 +54,7 @@ def a_value_that_becomes_null_is_a_problem(shop):
     done = weir("snapshot", "shop", "shop.known", "shop.streamed", "--file", shop.weir.file)
     assert done.returncode == 0, done
     shop.until(lambda: not shop.source_problems(), "the problems have ended")
-    shop.capture["event.converting.failure.handling.mode"] = "warn"
+    shop.capture["event.converting.failure.handling.mode"] = "skip"
     shop.restart()
     shop.source("insert into known values (2, '2024-02-00')")
     shop.settle()
@@ -224,6 +227,19 @@ def columns_with_one_adjusted_name_are_a_problem(shop):
     shop.capture = {"format": "debezium", "field.name.adjustment.mode": "avro"}
     shop.run()
     shop.reports("shop.people has the columns 姓名 and 地址", "avro_unicode")
+
+
+@scenario
+def defaults_in_schemas_are_those_of_debezium(shop):
+    shop.source("""create table t(at timestamp(3) default current_timestamp(3),
+        fixed timestamp(3) default '2001-01-01', name varbinary(4) default 'ab',
+        primary key (at, fixed, name)); insert into t values ()""")
+    shop.capture = {"format": "debezium", "key_converter": "json_schema"}
+    shop.run()
+    shop.await_events("t", 1)
+    record = next(iter(read_to_end(shop.weir.address, "shop.shop.t", 1)))
+    found = [each.get("default") for each in json.loads(record.key())["schema"]["fields"]]
+    assert found[::2] == ["1970-01-01T00:00:00Z", "YWI="] and found[1].endswith(".000Z"), found
 
 
 main()

@@ -88,6 +88,7 @@ struct codec {
     bool encodes_text = false;   // binary forms: the bytes are the text of an unmapped type
     bool may_cut_bytes = false;  // binary forms: a truncate rule applies
     bool has_uuid_placeholder = false;
+    const weir_value* debezium_initial = nullptr;  // a default that only the dialect can convert
     // A dialect's own conversion, which replaces that of the form.
     failure (*convert)(const codec& with, std::string_view text, arena& memory,
                        weir_value& out) = nullptr;

@@ -168,6 +168,7 @@ void pad_to_scale(std::string& number, std::int32_t modifier) {
 }  // namespace
 
 const weir_value* debezium_initial_of(const codec& with, const column& of, schema_book& book) {
+    if (with.debezium_initial != nullptr) return with.debezium_initial;
     if (!of.initial || has_no_default(with.is) || with.is == form::decimal_variable) return nullptr;
     auto text = debezium_text(with, of);
     if (text && with.is == form::decimal_text) pad_to_scale(*text, of.modifier);

@@ -28,6 +28,17 @@ bool has_ahead(token_reader tokens, std::string_view words) {
     return clause_has(tokens, words);
 }
 
+// Whether NULL follows the next type at once. DEFAULT NULL does not make a column nullable.
+bool is_nullable_type(token_reader tokens) {
+    const int level = tokens.depth();
+    tokens.take();
+    if (tokens.accept("(")) {
+        while (!tokens.at_end() && tokens.depth() > level)
+            tokens.take();
+    }
+    return tokens.is("null");
+}
+
 // Older rows have null in a new column, unless one of these words gives them a value.
 void read_added_column(token_reader& tokens, statement& into) {
     // MariaDB checks JSON by a constraint, which the empty text of older rows violates.
@@ -37,7 +48,7 @@ void read_added_column(token_reader& tokens, statement& into) {
         const bool is_default = tokens.is("default");
         // Without explicit_defaults_for_timestamp, a TIMESTAMP is NOT NULL by default.
         const bool has_value = tokens.is("not as generated auto_increment serial primary key") ||
-                               (tokens.is("timestamp") && !has_ahead(tokens, "null"));
+                               (tokens.is("timestamp") && !is_nullable_type(tokens));
         into.may_drop_rows |= tokens.is("unique key check references");
         tokens.take();
         if (has_value || (is_default && !tokens.is("null")))

@@ -46,7 +46,6 @@ class settings_reader : cdc::option_reader {
         if (out_.rereads_cascades && out_.events.format == cdc::event_format::flat)
             wrong("on_cascade", "reread needs truncate events, which format = \"flat\" lacks");
         out_.accepts_differences = from_.text("on_difference") == "accept";
-        out_.accepts_lost_values = from_.has("event.converting.failure.handling.mode");
         out_.heartbeat = from_.duration("heartbeat.interval.ms");
         out_.transaction_memory_bytes =
             static_cast<std::uint64_t>(from_.integer("transaction.memory"));

@@ -44,7 +44,6 @@ struct source_settings {
     cdc::gap_action on_gap = cdc::gap_action::refuse;
     bool rereads_cascades = false;
     bool accepts_differences = false;
-    bool accepts_lost_values = false;  // the user has set event.converting.failure.handling.mode
     std::chrono::milliseconds heartbeat{0};  // between records; 0: none
     std::uint64_t transaction_memory_bytes = 0;
     std::size_t batch_records_max = 0;  // 0: by bytes alone

@@ -101,17 +101,19 @@ resume_verdict judge_resume(const position& stored, const server_facts& server) 
         return {diverged, "the server lacks the " + reached.file +
                               " that the source has read; the binlog was reset or restored, or "
                               "this is another server"};
+    const std::string cause =
+        stored.resume ? ", because an XA transaction was prepared there (see XA RECOVER)" : "";
     if (stored.by_gtid) {
         if (start.gtids.contains(server.purged)) return {};
         return {purged, "the server has purged binlogs that the source has not read: \"" +
                             server.purged.text() + "\" is gone, and the position is \"" +
-                            start.gtids.text() + "\""};
+                            start.gtids.text() + "\"" + cause};
     }
     if (server.has_file(start.file)) return {};
     if (start.place() > server.end.place())
         return {diverged, "the server's binlog ends before the position " + start.text()};
-    return {purged,
-            "the server has purged " + start.file + ", which the source has not read to its end"};
+    return {purged, "the server has purged " + start.file +
+                        ", which the source has not read to its end" + cause};
 }
 
 }  // namespace weir::connectors::mysql

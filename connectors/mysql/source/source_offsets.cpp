@@ -25,6 +25,8 @@ std::string shown_offset(const stored_positions& stored) {
         out.set("row", taken->rows);
         out.set("event", taken->events);
     }
+    if (stored.stream.resume)
+        out.set("warning", "an XA transaction is prepared; Debezium would lose it at this offset");
     const auto is_in_snapshot = [](const table_state& table) {
         return !table.reads.empty() && table.reads.front().kind == read_kind::initial;
     };

@@ -335,11 +335,12 @@ void table_events::note_activity(table_state& table, const cdc::table_activity& 
     if (!activity.lost_key.empty())
         note_difference(table, "has records with null in the key column " + activity.lost_key,
                         true);
-    if (!activity.lost_value.empty() && !task_.settings.accepts_lost_values) {
+    if (!activity.lost_value.empty()) {
         ++table.lossy_count;
         note_difference(table,
                         "has records that lack the value of column " + activity.lost_value +
-                            ". Correct the cause, or set event.converting.failure.handling.mode",
+                            ". Correct the cause, or set event.converting.failure.handling.mode "
+                            "to \"skip\"",
                         false);
     }
     if ((activity.skipped & ~table.skipped) == 0) return;

@@ -2,6 +2,7 @@
 
 #include <bit>
 
+#include "base/text/ascii.hpp"
 #include "base/text/lists.hpp"
 #include "base/time/postgres_time.hpp"
 #include "connect/cdc/events/record_key.hpp"
@@ -90,11 +91,27 @@ bool has_day(column_kind kind) {
            kind == column_kind::timestamp;
 }
 
+constexpr auto epoch_literal = "'1970-01-01 00:00:00'";
+
+// The default of a binary column as a cell. MySQL's catalog shows it in hexadecimal. Debezium
+// garbles other bytes than plain ASCII, so those give nothing.
+std::optional<std::string> binary_default(const column_definition& column) {
+    if (!column.initial) return std::nullopt;
+    const auto& shown = *column.initial;
+    const auto bytes = shown.starts_with("0x") ? base::from_hex(shown.substr(2)) : shown;
+    const auto is_plain = [](char each) { return each >= ' ' && each <= '~' && each != '\\'; };
+    // The catalog ends the default at a zero byte.
+    if (bytes && bytes->size() < column.size) return std::nullopt;
+    if (!bytes || !std::ranges::all_of(*bytes, is_plain)) return std::nullopt;
+    return "\\x" + base::to_hex(*bytes);
+}
+
 // Whether Debezium's form of the column differs from its form of the exact type.
 bool has_own_form(const column_definition& column) {
     using enum column_kind;
     if (column.kind == integer) return column.size == (column.is_unsigned ? 8 : 1);
     if (column.kind == bit) return column.size > 1;
+    if (column.kind == binary) return binary_default(column).has_value();
     return std::ranges::count(std::array{year, enumeration, set, time, point, geometry, vector},
                               column.kind) > 0;
 }
@@ -109,6 +126,13 @@ std::string escaped(std::string_view text, char special, char escape) {
 // ---- conversions -------------------------------------------------------------------------------
 
 constexpr cdc::failure invalid_date = "is a date that does not exist, such as 2024-02-00";
+
+const weir_value* value_of(const cdc::codec& with, std::string_view text, cdc::schema_book& book) {
+    weir_value out = {};
+    const bool is_valid =
+        decode_form(with, book.keep(std::string(text)), book.memory(), out) == nullptr;
+    return is_valid ? book.keep(out) : nullptr;
+}
 
 cdc::failure convert_day(const cdc::codec& with, std::string_view text, arena& memory,
                          weir_value& out) {
@@ -225,9 +249,10 @@ cdc::relation relation_of(const table_name& name, const table_definition& defini
         if (is_exact) continue;
         made.native_labels = base::join(
             each.labels, ",", [](const auto& label) { return escaped(label, ',', '\\'); });
-        if (each.initial == zero_date && !each.is_nullable)
-            made.initial =
-                each.kind == column_kind::date ? "'1970-01-01'" : "'1970-01-01 00:00:00'";
+        if (each.kind == column_kind::binary)
+            made.initial = binary_default(each);
+        else if (each.initial == zero_date && !each.is_nullable)
+            made.initial = each.kind == column_kind::date ? "'1970-01-01'" : epoch_literal;
         else if (each.initial && each.initial != zero_date)
             made.initial = "'" + escaped(*each.initial, '\'', '\'') + "'";
     }
@@ -287,8 +312,20 @@ cdc::codec codec_of_native(const cdc::column& column, const cdc::codec_tools& wi
             return like(oids::polygon, convert_spatial);
         case vector:
             return like(float_vector_type, nullptr);
-        default:
-            return like(column.type, column.not_null ? convert_required_day : convert_optional_day);
+        case binary: {
+            auto out = like(oids::bytea, nullptr);
+            out.debezium_initial = value_of(out, *column.initial, with.book);
+            return out;
+        }
+        default: {
+            auto out =
+                like(column.type, column.not_null ? convert_required_day : convert_optional_day);
+            // It stands for CURRENT_TIMESTAMP or a zero date, and then has no fraction.
+            if (kind == timestamp && column.initial == epoch_literal)
+                out.debezium_initial = value_of({.is = out.is, .schema = out.schema},
+                                                "1970-01-01 00:00:00", with.book);
+            return out;
+        }
     }
 }
 

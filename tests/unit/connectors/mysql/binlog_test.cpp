@@ -142,12 +142,13 @@ TEST(mysql_statement, alter_keeps_rows_only_if_that_is_certain) {
            {"add a decimal(9,2) default null comment 'not null', drop b",
             "add column if not exists `not` int after id", "add unique (a, b), algorithm=inplace",
             "engine=InnoDB", "alter engine set default 1", "alter a set default 1",
-            "rename index a to b", "add a timestamp null"});
-    expect(row_effect::changes_values,
-           {"add a int not null", "add a int default 1", "add (a int, b int as (1))",
-            "add a serial", "add c int, alter c set default 5", "modify a bigint",
-            "drop b, change a a text", "rename column a to b", "convert to character set latin1",
-            "unheard of", "add a timestamp", "add (a timestamp, b int null)"});
+            "rename index a to b", "add a timestamp null", "add a timestamp(3) null default null"});
+    expect(
+        row_effect::changes_values,
+        {"add a int not null", "add a int default 1", "add (a int, b int as (1))", "add a serial",
+         "add c int, alter c set default 5", "modify a bigint", "drop b, change a a text",
+         "rename column a to b", "convert to character set latin1", "unheard of", "add a timestamp",
+         "add a timestamp default null", "add (a timestamp, b int null)"});
     expect(row_effect::replaces_rows, {"drop partition p0, p1", "truncate partition all",
                                        "reorganize partition p into (partition q values in (1))",
                                        "reorganize partition o, p into (partition q values in (1))",
