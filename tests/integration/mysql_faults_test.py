@@ -260,23 +260,6 @@ def a_switchover_reports_the_replicas_own_transactions(shop):
 
 
 @full_scenario
-def a_switchover_behind_one_name_is_followed(shop):
-    primary, replica = shop.use_own_server(), shop.add_server()
-    replica.follow(primary)
-    proxy = CutProxy(primary.port)
-    shop.cleanup.callback(proxy.close)
-    shop.capture = {"dsn": primary.dsn().replace(f":{primary.port}/", f":{proxy.port}/")}
-    start_items(shop)
-    primary.sql("set global read_only = 1")
-    replica.catch_up(primary)
-    replica.promote()
-    proxy.target = ("127.0.0.1", replica.port)
-    shop.use(replica)
-    insert(shop, 5, 6)
-    delivered_once(shop, 6)
-
-
-@full_scenario
 def a_successor_with_a_filter_is_a_problem(shop):
     primary, replica = start_pair(shop)
     shop.settle()
@@ -534,6 +517,7 @@ def tls_modes(shop):
     shop.cleanup.callback(proxy.close)
     dsn = shop.server.dsn().replace(f":{shop.server.port}/", f":{proxy.port}/")
     check(shop, True, "does not offer TLS", dsn=f"{dsn}?ssl-mode=required")
+    check(shop, True, "does not offer TLS", dsn=f"{dsn}?ssl-ca={authority.cert}")
     assert proxy.accepted > 0 and proxy.client_bytes == 0, "the login was sent without TLS"
     serve("elsewhere", "DNS:elsewhere.invalid")
     connects(False, "disabled")

@@ -248,4 +248,36 @@ def minimal_metadata_loses_no_label_and_no_signal(shop):
     shop.stops("binlog_row_metadata")
 
 
+@scenario
+def a_reset_of_the_first_binlog_file_is_a_gap(shop):
+    server = shop.use_own_server()
+    shop.source(ITEMS)
+    shop.start_copy("items")
+    shop.settle()
+    shop.source("reset binary logs and gtids" if server.version in ("8.4", "9") else "reset master")
+    shop.stops("changes are missing")
+
+
+@scenario
+def a_finished_snapshot_refuses_another_server(shop):
+    shop.source(ITEMS)
+    shop.capture = {"snapshot.mode": "initial_only", "tables": ["items"]}
+    shop.run()
+    shop.await_events("items", 3)
+    shop.weir.stop()
+    shop.use_own_server()
+    shop.source(ITEMS)
+    shop.run()
+    shop.stops("changes are missing")
+
+
+@scenario
+def a_missing_signal_table_is_a_problem(shop):
+    shop.capture = {"signal.data.collection": "shop.signals"}
+    shop.run()
+    shop.reports("the signal table shop.signals does not exist")
+    shop.source("create table signals(id varchar(42) primary key, type varchar(32), data text)")
+    shop.until(lambda: not shop.source_problems(), "the problem has ended")
+
+
 main()

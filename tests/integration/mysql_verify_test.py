@@ -308,19 +308,4 @@ def existing_columns_that_round_events_are_a_problem(shop):
     assert found == {"fine", "span", "code", "ratio", "big", "price"}, found
 
 
-@full_scenario
-def cutover_refuses_if_another_host_has_more(shop):
-    primary, replica = shop.use_own_server(), shop.add_server()
-    replica.follow(primary)
-    shop.capture = {"dsn": replica.dsn(primary)}
-    shop.source(ITEMS + ("grant slave monitor on *.* to weir" if primary.is_mariadb else ""))
-    shop.start_copy("items")
-    replica.catch_up(primary)
-    replica.promote()
-    primary.sql("create database heartbeat")
-    replica.sql("insert into shop.items(id) values (9)")
-    output = verb(shop, "cutover", 2)
-    assert "is writable too" in output, output
-
-
 main()

@@ -103,6 +103,9 @@ std::expected<connection_settings, std::string> parse_dsn(std::string_view text)
         if (done && !each.empty()) done = read_parameter(each, out);
     }
     if (!done) return std::unexpected(done.error());
+    // As in MySQL's client.
+    if (!out.authority_file.empty() && !parameters.contains("ssl-mode="))
+        out.tls = tls_mode::verify_ca;
     return out;
 }
 

@@ -1,69 +1,102 @@
 #include "connectors/mysql/server/rival_watch.hpp"
 
+#include <algorithm>
+
 namespace weir::connectors::mysql {
 namespace {
 
 constexpr std::int64_t check_every_us = 5'000'000;
 constexpr std::chrono::seconds rival_timeout{5};
 
-std::vector<rival> find_rivals(const connection_settings& login, const std::string& identity) {
+// The server is up, but denies the user, its host or the database, or has locked the account.
+bool is_refused_login(const error& failure) {
+    constexpr unsigned codes[] = {1044, 1045, 1130, 1698, 3118, 4151};
+    return std::ranges::count(codes, failure.code) > 0;
+}
+
+std::optional<rival> find_rival(const connection_settings& login, const server_address& host,
+                                std::int32_t fingerprint) {
+    const auto opened = session::open(login, host, rival_timeout);
+    if (!opened && is_refused_login(opened.error())) return rival{host.text(), pass(opened)};
+    if (!opened || is_read_only(**opened).value_or(true)) return std::nullopt;
+    if (read_fingerprint(**opened).value_or(fingerprint) == fingerprint) return std::nullopt;
+    auto facts = read_server_facts(**opened);
+    // All nodes of a Galera cluster have the same rows, whatever their GTIDs.
+    if (!facts || facts->is_galera()) return std::nullopt;
+    return rival{host.text(), std::move(*facts)};
+}
+
+std::vector<rival> find_rivals(const connection_settings& login, std::int32_t fingerprint) {
     std::vector<rival> out;
     for (const auto& each : login.hosts) {
-        const auto opened = session::open(login, each, rival_timeout);
-        if (!opened || check_identity(**opened, identity) || is_read_only(**opened).value_or(true))
-            continue;
-        auto facts = read_server_facts(**opened);
-        // All nodes of a Galera cluster have the same rows, whatever their GTIDs.
-        if (facts && !facts->replica.is_receiving && !facts->is_galera())
-            out.push_back({each.text(), std::move(*facts)});
+        if (auto found = find_rival(login, each, fingerprint)) out.push_back(std::move(*found));
     }
     return out;
 }
 
-// Empty if the server has all transactions of the rival.
-std::string conflict_of(const rival& other, const server_facts& known, const std::string& address) {
-    if (known.has_gtids() && known.has_transactions_of(other.facts)) return {};
+// Empty if `current` has all transactions of the rival.
+result<std::string> conflict_of(const rival& other, session& current) {
+    const auto address = current.address().text();
+    if (!other.facts && other.address == address) return "";
+    if (!other.facts)
+        return "cannot see whether " + other.address + " has taken over from " + address + ": " +
+               other.facts.error().text;
+    const auto known = read_server_facts(current);
+    if (!known) return pass(known);
+    // Two servers with one id give the same GTIDs to different transactions.
+    const bool has_all = known->has_gtids() && known->identity() != other.facts->identity() &&
+                         known->has_transactions_of(*other.facts);
+    // Without GTIDs, nothing shows whether a replica has transactions of its own.
+    if (has_all || (!known->has_gtids() && other.facts->replica.is_receiving)) return "";
     return other.address + " is writable too, and may have transactions that the source's server " +
-           address + " lacks; make the former primary read-only";
+           address + " lacks; make all hosts but the primary read-only";
+}
+
+std::unexpected<error> has_moved(const std::string& address) {
+    return fail(address + " leads to another server now", error_kind::temporary);
 }
 
 }  // namespace
 
+result<> check_host(const connection_settings& login, const session& current,
+                    const server_facts& known) {
+    const auto other = find_rival(login, current.address(), known.fingerprint);
+    return other && other->facts ? has_moved(other->address) : result<>();
+}
+
 result<> refuse_rivals(const connection_settings& login, session& current) {
-    auto known = read_server_facts(current);
-    if (!known) return pass(known);
-    for (const auto& each : find_rivals(login, known->identity())) {
-        known = read_server_facts(current);
-        if (!known) return pass(known);
-        const auto conflict = conflict_of(each, *known, current.address().text());
-        if (!conflict.empty()) return fail(conflict);
+    const auto fingerprint = read_fingerprint(current);
+    if (!fingerprint) return pass(fingerprint);
+    for (const auto& each : find_rivals(login, *fingerprint)) {
+        const auto conflict = conflict_of(each, current);
+        if (!conflict) return pass(conflict);
+        if (!conflict->empty()) return fail(*conflict);
     }
     return {};
 }
 
 result<std::string> rival_watch::check(const connection_settings& login, session& current,
-                                       const std::string& identity, std::int64_t now_us) {
+                                       const server_facts& known, std::int64_t now_us) {
     if (now_us - checked_us_ < check_every_us) return problem_;
     checked_us_ = now_us;
     problem_.clear();
-    const auto address = current.address().text();
     // The rivals were read an interval ago, so a server that replicates them has had time.
     for (const auto& each : rivals_) {
-        if (each.facts.identity() == identity) continue;  // the source has failed over to it
-        if (each.address == address) {
+        // The source has failed over to it.
+        if (each.facts && each.facts->fingerprint == known.fingerprint) continue;
+        if (each.facts && each.address == current.address().text()) {
             rivals_.clear();
-            return fail(address + " leads to another server now", error_kind::temporary);
+            return has_moved(current.address().text());
         }
-        const auto known = read_server_facts(current);
-        if (!known) return pass(known);
-        if (auto conflict = conflict_of(each, *known, address); !conflict.empty())
-            problem_ = std::move(conflict);
+        auto conflict = conflict_of(each, current);
+        if (!conflict) return conflict;
+        if (!conflict->empty()) problem_ = std::move(*conflict);
     }
     if (search_.valid()) {
         if (search_.wait_for(std::chrono::seconds(0)) != std::future_status::ready) return problem_;
         rivals_ = search_.get();
     }
-    search_ = std::async(std::launch::async, find_rivals, login, identity);
+    search_ = std::async(std::launch::async, find_rivals, login, known.fingerprint);
     return problem_;
 }
 

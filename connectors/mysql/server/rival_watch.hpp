@@ -8,21 +8,24 @@
 
 namespace weir::connectors::mysql {
 
-// A writable server that receives nothing as a replica.
+// Another writable server, or one that refuses the login.
 struct rival {
     std::string address;
-    server_facts facts;
+    result<server_facts> facts;
 };
 
+// Fails if the host of `current` leads to another writable server than `known` now. Blocks.
+result<> check_host(const connection_settings& login, const session& current,
+                    const server_facts& known);
 // Fails if a rival may have transactions that `current` lacks. Blocks.
 result<> refuse_rivals(const connection_settings& login, session& current);
 
 class rival_watch {
   public:
-    // Call it every few seconds. Returns the text of the problem; empty if there is none. Fails
-    // if the host of `current` has come to mean another writable server than `identity`.
+    // Call it every few seconds. Returns the text of the problem; empty if there is none. Fails if
+    // the host of `current` has come to mean another writable server than `known`.
     result<std::string> check(const connection_settings& login, session& current,
-                              const std::string& identity, std::int64_t now_us);
+                              const server_facts& known, std::int64_t now_us);
 
   private:
     std::future<std::vector<rival>> search_;

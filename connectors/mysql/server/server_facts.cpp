@@ -44,6 +44,8 @@ result<server_facts> read_variables(session& server) {
         if (const auto at = name.find("slave"); at != name.npos) name.replace(at, 5, "replica");
         out.variables[name] = row[1];
     }
+    out.fingerprint = base::java_hash(
+        out.identity().append(out.variable("hostname")).append(out.variable("port")));
     return out;
 }
 
@@ -114,13 +116,17 @@ result<server_facts> read_server_facts(session& server) {
     auto read = read_variables(server);
     if (!read) return read;
     auto& out = *read;
-    out.fingerprint = base::java_hash(
-        out.identity().append(out.variable("hostname")).append(out.variable("port")));
     if (auto done = read_binlog_facts(server, out); !done) return pass(done);
     auto replica = read_replica_state(server);
     if (!replica) return pass(replica);
     out.replica = std::move(*replica);
     return read;
+}
+
+result<std::int32_t> read_fingerprint(session& server) {
+    const auto facts = read_variables(server);
+    if (!facts) return pass(facts);
+    return facts->fingerprint;
 }
 
 result<> check_identity(session& server, const std::string& identity) {
@@ -147,7 +153,9 @@ result<std::unique_ptr<session>> open_server(const connection_settings& login) {
                    (refuses_writes ? each.text() + " is read-only" : refuses_writes.error().text);
     }
     if (chosen) return chosen;
-    return fail("no host is writable: " + reasons, error_kind::temporary);
+    return fail(
+        "no host is writable: " + reasons + ". To use a read-only server, name it alone in dsn",
+        error_kind::temporary);
 }
 
 result<binlog_place> read_binlog_end(session& server) {

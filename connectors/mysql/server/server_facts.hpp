@@ -52,6 +52,7 @@ struct server_facts {
     std::string identity() const;
 };
 result<server_facts> read_server_facts(session& server);
+result<std::int32_t> read_fingerprint(session& server);
 
 // A session with the only host, or with the first writable one. A former primary that is writable
 // again gives way to a later host that has all its transactions and more.

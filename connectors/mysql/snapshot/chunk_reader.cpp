@@ -168,6 +168,10 @@ result<low_mark> chunk_reader::try_view(const table_name& table) {
     const auto locker = second_session();
     if (!locker) return pass(locker);
     auto done = (*locker)->execute("LOCK TABLES " + quoted_name(table) + " READ");
+    if (!done)
+        done.error().text +=
+            ". Without GTIDs, each chunk needs a brief LOCK TABLES: grant that, and end long "
+            "transactions on the table";
     if (done) done = begin_view(*server_);
     const auto place = done ? read_binlog_end(**locker) : pass(done);
     if (!place) return pass(place);

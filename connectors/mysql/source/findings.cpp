@@ -284,18 +284,6 @@ result<> check_columns(session& server, const source_settings& settings,
     return {};
 }
 
-// A missing grant is not reported, because signals are read from the binlog.
-void check_signal_table(session& server, const std::string& name, std::vector<finding>& into) {
-    const auto dot = name.find('.');
-    const auto table = quoted_name(table_name{name.substr(0, dot), name.substr(dot + 1)});
-    const auto probe = server.execute("SELECT 1 FROM " + table + " LIMIT 0");
-    if (probe || !is_missing_table(probe.error())) return;
-    into.push_back({severity::warning,
-                    "the signal table " + name + " does not exist. Run: CREATE TABLE " + table +
-                        " (id VARCHAR(42) PRIMARY KEY, type VARCHAR(32), data TEXT);",
-                    "signal.data.collection"});
-}
-
 // Without GTIDs, a chunk's low mark needs a brief lock.
 result<> check_lock(session& server, const table_name& table, std::vector<finding>& into) {
     constexpr unsigned database_denied = 1044;
@@ -391,6 +379,18 @@ std::vector<finding> setting_findings(const server_facts& facts, const source_se
     return std::move(check.found);
 }
 
+// A missing grant is not reported, because signals are read from the binlog.
+std::string find_signal_problem(session& server, const source_settings& settings) {
+    const auto& name = settings.signals.table;
+    if (name.empty()) return {};
+    const auto dot = name.find('.');
+    const auto table = quoted_name(table_name{name.substr(0, dot), name.substr(dot + 1)});
+    const auto probe = server.execute("SELECT 1 FROM " + table + " LIMIT 0");
+    if (probe || !is_missing_table(probe.error())) return {};
+    return "the signal table " + name + " does not exist. Run: CREATE TABLE " + table +
+           " (id VARCHAR(42) PRIMARY KEY, type VARCHAR(32), data TEXT);";
+}
+
 std::string grant_advice(std::string_view privilege, const std::string& account) {
     return "Run: GRANT " + std::string(privilege) + " ON *.* TO " + account + ";";
 }
@@ -450,7 +450,8 @@ result<std::vector<finding>> table_findings(session& server, const server_facts&
                            each.first + " is no captured table; write DATABASE.TABLE",
                            "snapshot.filter"});
     }
-    if (!settings.signals.table.empty()) check_signal_table(server, settings.signals.table, out);
+    if (auto problem = find_signal_problem(server, settings); !problem.empty())
+        out.push_back({severity::warning, std::move(problem), "signal.data.collection"});
     if (!reads_columns) return out;
     if (auto checked = check_exclusions(server, settings, out); !checked) return pass(checked);
     for (const auto& each : captured) {

@@ -34,6 +34,8 @@ std::vector<finding> setting_findings(const server_facts& facts, const source_se
 // `account` is the user as GRANT names it.
 std::string grant_advice(std::string_view privilege, const std::string& account);
 result<std::string> read_account(session& server);
+// Empty if the signal table exists, or none is set.
+std::string find_signal_problem(session& server, const source_settings& settings);
 // The patterns that match nothing. With `reads_columns`, also grants, columns, keys and cascades.
 result<std::vector<finding>> table_findings(session& server, const server_facts& facts,
                                             const source_settings& settings,

@@ -107,9 +107,9 @@ result<> opening::connect(const std::optional<error>& gap) {
         if (secret->empty()) *secret = cdc::random_salt().value_or("");
         if (secret->empty()) return fail("cannot generate a random salt", error_kind::temporary);
     }
+    if (auto read = read_file_facts(); !read) return read;
     if (is_finished()) return {};
     if (auto checked = check_backlog_rules(task_); !checked) return checked;
-    if (auto read = read_file_facts(); !read) return read;
     return choose_position(gap);
 }
 
@@ -117,7 +117,8 @@ bool opening::is_finished() const {
     const auto is_known = [&](const auto& each) { return task_.tables.find(each.name) != nullptr; };
     return task_.settings.snapshot.mode == snapshot_mode::initial_only && task_.stored.reached &&
            task_.stored.has_surveyed && task_.tables.queue().empty() &&
-           std::ranges::all_of(captured_, is_known);
+           std::ranges::all_of(captured_, is_known) &&
+           judge_resume(task_.stored, task_.facts).is != resume_verdict::kind::diverged;
 }
 
 // Reads the file time and the GTIDs by which judge_resume() detects a reset or restored binlog.

@@ -16,7 +16,8 @@ class opening {
     result<> connect(const std::optional<error>& gap);
     // Follows the tables that the catalog has now. The first call creates the task's writer.
     void survey();
-    // After connect(): an `initial_only` source has read all tables, and so needs no binlog.
+    // After connect(): an `initial_only` source has read all tables of this server, and so needs no
+    // binlog.
     bool is_finished() const;
 
   private:

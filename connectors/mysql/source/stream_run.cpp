@@ -13,7 +13,7 @@ namespace {
 using std::chrono::milliseconds;
 
 constexpr std::int64_t watch_every_us = 2'000'000;
-constexpr std::int64_t watch_grants_every_us = 10'000'000;
+constexpr std::int64_t watch_tables_every_us = 10'000'000;
 // A stream without captured changes must not keep the host from committing or stopping.
 constexpr std::int64_t fill_us_max = 100'000;
 
@@ -74,6 +74,14 @@ assembler::callbacks stream_run::callbacks() {
             }};
 }
 
+// If a reset binlog has the same name, the server waits in silence until it has grown as long.
+result<> stream_run::watch_end() {
+    const auto end = read_binlog_end(*task_.server);
+    if (!end) return pass(end);
+    if (stream_.place() <= *end) return {};
+    return fail("the binlog ends before the source's position", error_kind::temporary);
+}
+
 // A restored dump adds its GTIDs to the server's, but writes no binlog.
 result<> stream_run::watch_gtids() {
     if (executed_ && stream_.place() < executed_->place) return {};
@@ -92,9 +100,7 @@ result<> stream_run::watch_gtids() {
 // Reconnects if the catalog shows tables that the stream has not had, as after a new grant.
 // Global grants apply only to new sessions.
 result<> stream_run::watch_grants() {
-    if (!task_.may_hide_tables || task_.now_us - grants_watched_us_ < watch_grants_every_us)
-        return {};
-    grants_watched_us_ = task_.now_us;
+    if (!task_.may_hide_tables) return {};
     const auto server =
         session::open(task_.settings.login, task_.server->address(), binlog_feed::silence_max);
     const auto captured = server ? list_captured(**server, task_.settings) : pass(server);
@@ -110,21 +116,37 @@ result<> stream_run::watch_grants() {
 result<> stream_run::watch_server() {
     if (task_.now_us - watched_us_ < watch_every_us) return {};
     watched_us_ = task_.now_us;
+    if (auto watched = watch_end(); !watched) return watched;
     if (task_.stored.by_gtid && !task_.facts.is_mariadb) {
         if (auto watched = watch_gtids(); !watched) return watched;
     }
     if (stream_.committed() == nullptr) {
         if (auto settled = cascades_.settle(stream_.place()); !settled) return settled;
     }
-    if (auto watched = watch_grants(); !watched) return watched;
+    if (task_.now_us - tables_watched_us_ >= watch_tables_every_us) {
+        tables_watched_us_ = task_.now_us;
+        task_.signal_problem = find_signal_problem(*task_.server, task_.settings);
+        if (auto watched = watch_grants(); !watched) return watched;
+    }
     auto replica = read_replica_state(*task_.server);
     if (!replica) return pass(replica);
     if (const auto known = task_.facts.unlogged_progress(); known && *known != replica->progress)
         return fail("the server has become a replica", error_kind::temporary);
-    const auto rival = task_.rivals.check(task_.settings.login, *task_.server,
-                                          task_.facts.identity(), task_.now_us);
+    const auto rival =
+        task_.rivals.check(task_.settings.login, *task_.server, task_.facts, task_.now_us);
     if (!rival) return pass(rival);
     task_.facts.replica.fault = replica->fault.empty() ? *rival : replica->fault;
+    return check_writable();
+}
+
+// The transactions of a successor must come from the successor itself. Otherwise they would hide
+// those that it had before its promotion.
+result<> stream_run::check_origin() {
+    const auto origin = std::to_string(stream_.committed()->server_id);
+    if (origin != task_.facts.variable("server_id")) {
+        if (auto checked = check_host(task_.settings.login, *task_.server, task_.facts); !checked)
+            return checked;
+    }
     return check_writable();
 }
 
@@ -146,10 +168,8 @@ result<> stream_run::fill(milliseconds timeout) {
         if (steps % 1024 == 0) task_.now_us = base::wall_us();
         if (task_.now_us > end_us) break;
         if (stream_.committed() != nullptr) {
-            // The transactions of a successor must come from the successor itself. Otherwise they
-            // would hide those that it had before its promotion.
             const bool has_other_origin = origins_.insert(stream_.committed()->server_id).second;
-            if (auto checked = has_other_origin ? check_writable() : result<>(); !checked)
+            if (auto checked = has_other_origin ? check_origin() : result<>(); !checked)
                 return checked;
             if (auto written = changes_.write(); !written) return written;
             continue;

@@ -38,9 +38,11 @@ class stream_run {
 
   private:
     assembler::callbacks callbacks();
+    result<> watch_end();
     result<> watch_gtids();
     result<> watch_grants();
     result<> watch_server();
+    result<> check_origin();
     result<> check_writable();
 
     task_state& task_;
@@ -54,7 +56,7 @@ class stream_run {
     std::set<std::uint32_t> origins_;   // the server ids of the transactions so far
     bool is_drained_ = false;
     std::int64_t watched_us_ = 0;
-    std::int64_t grants_watched_us_ = 0;
+    std::int64_t tables_watched_us_ = 0;
 };
 
 }  // namespace weir::connectors::mysql

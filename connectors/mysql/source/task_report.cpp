@@ -125,9 +125,9 @@ std::string task_report::describe_topics(sdk::source_batch& into) {
 
 void task_report::set_problem() {
     const auto& doubt = task_.stored.doubt;
-    const std::tuple version(
-        task_.tables.status_version(), history_.version, doubt,
-        task_.facts.replica.fault + task_.cascade_problem + task_.grant_problem);
+    const std::tuple version(task_.tables.status_version(), history_.version, doubt,
+                             task_.facts.replica.fault + task_.cascade_problem +
+                                 task_.grant_problem + task_.signal_problem);
     if (std::exchange(problem_version_, version) == version)
         return task_.host.set_problem(problem_);
     problem_.clear();
@@ -144,6 +144,7 @@ void task_report::set_problem() {
     if (!task_.cascade_problem.empty() && !task_.settings.accepts_differences)
         add(task_.cascade_problem);
     if (!task_.grant_problem.empty()) add(task_.grant_problem);
+    if (!task_.signal_problem.empty()) add(task_.signal_problem);
     if (!topic_problem_.empty()) add(topic_problem_);
     std::ranges::for_each(task_.rule_problems, add);
     for (const auto& [name, text] : task_.key_problems)

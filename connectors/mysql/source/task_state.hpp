@@ -35,6 +35,7 @@ struct task_state {
     std::vector<std::string> rule_problems = {};
     std::map<table_name, std::string> key_problems = {};
     std::string cascade_problem = {};
+    std::string signal_problem = {};
     std::string grant_problem = {};           // the user may read no table of a pattern
     std::set<table_name> listed_tables = {};  // the captured ones, when connecting
     bool may_hide_tables = false;             // the user's grants do not cover the option `tables`

@@ -1,0 +1,96 @@
+"""Goal: the source and `weir cutover` notice another server that takes writes while their own stays
+up. Method: write to a second host of `dsn`, or move a proxy to another server."""
+from cut_proxy import CutProxy
+from mysql_pipeline import ITEMS, main, only_on
+from pipeline_process import weir
+from sync_pair import scenario
+
+
+def create_pair(shop):
+    primary, replica = shop.use_own_server(), shop.add_server()
+    replica.follow(primary)
+    shop.source(ITEMS + ("grant slave monitor on *.* to weir" if primary.is_mariadb else ""))
+    replica.catch_up(primary)
+    return primary, replica
+
+
+def start_behind_proxy(shop):
+    port = shop.server.port
+    proxy = CutProxy(port)
+    shop.cleanup.callback(proxy.close)
+    shop.capture = {"dsn": shop.server.dsn().replace(f":{port}/", f":{proxy.port}/")}
+    shop.start_copy("items")
+    return proxy
+
+
+def refuses_cutover(shop, cause):
+    done = weir("cutover", "copy", "--file", shop.weir.file)
+    assert done.returncode == 2 and cause in done.stderr, done
+    shop.reports(cause)
+
+
+@scenario
+def a_switchover_behind_one_name_is_followed(shop):
+    primary, replica = create_pair(shop)
+    proxy = start_behind_proxy(shop)
+    primary.sql("set global read_only = 1")
+    replica.catch_up(primary)
+    replica.promote()
+    proxy.target = ("127.0.0.1", replica.port)
+    shop.use(replica)
+    shop.apply("items", "insert into items(id) values (4)")
+    assert shop.ids("items") == [1, 2, 3, 4]
+
+
+@scenario
+@only_on("mariadb")
+def a_successor_behind_one_name_has_its_own_transactions(shop):
+    primary, replica = create_pair(shop)
+    proxy = start_behind_proxy(shop)
+    for each in primary, replica:
+        each.sql("set global gtid_strict_mode = 0")
+    replica.sql("insert into shop.items(id) values (8)")
+    shop.source("insert into items(id) values (4); insert into items(id) values (5)")
+    shop.settle()
+    shop.until(lambda: replica.sql("select 1 from shop.marks"), "the replica has caught up")
+    primary.sql("set global read_only = 1; set global gtid_slave_pos = @@gtid_binlog_pos")
+    replica.promote()
+    primary.follow(replica)
+    proxy.target = ("127.0.0.1", replica.port)
+    replica.sql("insert into shop.items(id) values (9)")
+    shop.reports("before the failover")
+
+
+@scenario
+def cutover_refuses_if_a_promoted_host_has_more(shop):
+    primary, replica = create_pair(shop)
+    shop.capture = {"dsn": primary.dsn(replica)}
+    shop.start_copy("items")
+    replica.promote()
+    primary.sql("create database heartbeat")
+    replica.sql("insert into shop.items(id) values (9)")
+    refuses_cutover(shop, "is writable too")
+
+
+@scenario
+def a_replica_with_writes_or_without_the_user_is_a_problem(shop):
+    primary, replica = create_pair(shop)
+    shop.capture = {"dsn": primary.dsn(replica)}
+    shop.start_copy("items")
+    replica.sql("set global read_only = 0; insert into shop.items(id) values (9)")
+    refuses_cutover(shop, "is writable too")
+    replica.sql("alter user weir account lock")
+    refuses_cutover(shop, "cannot see whether")
+
+
+@scenario
+@only_on("mariadb")
+def a_host_with_the_same_server_id_is_a_problem(shop):
+    first, second = shop.use_own_server("--server-id=1"), shop.add_server("--server-id=1")
+    shop.source(ITEMS)
+    shop.capture = {"dsn": first.dsn(second)}
+    shop.start_copy("items")
+    refuses_cutover(shop, "is writable too")
+
+
+main()
