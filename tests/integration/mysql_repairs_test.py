@@ -161,7 +161,7 @@ def history_rows_are_not_delivered(shop):
 def keys_with_nul_and_with_its_replacement_are_a_problem(shop):
     shop.source("""create table words(id varchar(9) character set utf8mb4 collate utf8mb4_bin
         primary key); insert into words values (_utf8mb4 x'610062')""")
-    shop.start_copy()
+    shop.start_copy(accept_nul=True)
     shop.expect("select id from shop.words", "a\ufffdb")
     assert not shop.weir.trace("copy")
     shop.source("insert into words values (_utf8mb4 x'61efbfbd62')")

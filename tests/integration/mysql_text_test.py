@@ -3,7 +3,7 @@ the right table. Method: store such values, and compare the copy and /health wit
 import json
 
 import pymysql
-from mysql_pipeline import GATE, main, mysql_only, numbers, only_on
+from mysql_pipeline import ITEMS, GATE, main, mysql_only, numbers, only_on
 from pipeline_process import weir
 from reading import read_to_end
 from sync_pair import EVOLVING, scenario
@@ -240,6 +240,21 @@ def defaults_in_schemas_are_those_of_debezium(shop):
     record = next(iter(read_to_end(shop.weir.address, "shop.shop.t", 1)))
     found = [each.get("default") for each in json.loads(record.key())["schema"]["fields"]]
     assert found[::2] == ["1970-01-01T00:00:00Z", "YWI="] and found[1].endswith(".000Z"), found
+
+
+@scenario
+def a_replaced_nul_is_a_problem_until_it_is_accepted(shop):
+    shop.source(ITEMS)
+    shop.start_copy("items")
+    shop.source("update items set s = x'610062' where id = 1")
+    shop.problem("shop.items has had U.FFFD in place of the character NUL")
+    shop.restart()
+    shop.problem("accept_nul")
+    shop.more = shop.sink("copy", {**EVOLVING, "accept_nul": True})
+    shop.restart()
+    shop.source("update items set s = x'610063' where id = 1")
+    shop.expect("select s from shop.items where id = 1", "a\ufffdc")
+    assert not shop.weir.trace("copy")
 
 
 main()

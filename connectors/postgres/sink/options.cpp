@@ -33,6 +33,11 @@ constexpr sdk::option sink_option_rows[] = {
      .initial = "false",
      .text = "Whether a flat row whose __op is d is written like any other, as by JDBC sinks. "
              "Otherwise it is a delete."},
+    {.name = "accept_nul",
+     .type = WEIR_OPTION_BOOLEAN,
+     .initial = "false",
+     .text = "The character NUL is written as U+FFFD. Unless this is set, that is a problem in the "
+             "copy of a MySQL table."},
     {.name = "fill_record_columns",
      .type = WEIR_OPTION_BOOLEAN,
      .initial = "true",
@@ -278,6 +283,7 @@ sink_options read_sink_options(const sdk::settings& given) {
         given.has("use_field_defaults") && given.boolean("use_field_defaults");
     out.fills_record_columns =
         !given.has("fill_record_columns") || given.boolean("fill_record_columns");
+    out.accepts_nul = given.has("accept_nul") && given.boolean("accept_nul");
     out.keeps_marked_rows = given.has("keep_marked_rows") && given.boolean("keep_marked_rows");
     if (given.has("unavailable.value.placeholder"))
         out.placeholder = given.text("unavailable.value.placeholder");

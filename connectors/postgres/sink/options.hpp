@@ -56,6 +56,7 @@ struct sink_options {
     std::vector<std::pair<std::string, std::string>> errors;  // option, reason
     bool keeps_marked_rows = false;
     bool uses_field_defaults = false;
+    bool accepts_nul = false;
     bool fills_record_columns = true;
     std::optional<std::string> placeholder = {};  // unavailable.value.placeholder
     // For a `table` without a schema; find_default_schema() sets the other two.

@@ -245,6 +245,11 @@ void record_router::note_keyless_rows(const routed& input, const std::vector<std
     tables_.notes().note_keyless_row(*feed.noted, std::move(row), input.record.timestamp_ms);
 }
 
+void record_router::note_nul(const routed& input) {
+    if (input.feed.noted->is_copy && is_from_mysql(input.record))
+        tables_.notes().set(*input.feed.noted, &table_note::has_nul);
+}
+
 // Two keys become equal only if one has NUL where the other has U+FFFD.
 void record_router::note_key_text(const routed& input, sink_row row,
                                   const std::vector<std::size_t>& key) {
@@ -274,9 +279,11 @@ database_result<void> record_router::add_row(const routed& input, const weir_rec
     // After ExtractNewRecordState, a row does not say whether it is an update.
     const bool may_update = value.op() == 0 && options_.inserts > insert_mode::insert;
     const bool is_literal = options_.placeholder == "" && !value.is_event() && !value.is_captured();
+    const auto nuls_before = replaced_nuls();
     const auto row = mapping.row_of(input.record, (is_update || may_update) && !is_literal, tools_);
     if (!row) return bad_record(row.error());
     note_key_text(input, *row, key);
+    if (replaced_nuls() != nuls_before) note_nul(input);
     check_values(tables_.notes(), input.feed, *row);
     if (value.is_text() && tables_.tolerates() && !mapping.takes_text())
         return bad_record(

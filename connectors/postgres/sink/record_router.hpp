@@ -68,6 +68,7 @@ class record_router {
     database_result<void> add_tombstone(const weir_record& record, std::size_t index);
     void note_columns(const routed& input, const row_mapping& mapping);
     void note_keyless_rows(const routed& input, const std::vector<std::size_t>& key, bool is_keyed);
+    void note_nul(const routed& input);
     void note_key_text(const routed& input, sink_row row, const std::vector<std::size_t>& key);
     database_result<void> add_row(const routed& input, const weir_record* moved_from);
     database_result<void> add_delete(const routed& input);

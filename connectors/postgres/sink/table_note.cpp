@@ -176,6 +176,7 @@ table_note table_note::from_json(const std::string& text) {
     out.was_left = from["left"].is_true();
     out.former_sink = from["former_sink"].string();
     out.difference = from["difference"].string();
+    out.has_nul = from["nul"].is_true();
     out.has_nul_key = from["nul_key"].is_true();
     out.has_fffd_key = from["fffd_key"].is_true();
     out.superseded_ms = from["superseded_ms"].integer().value_or(0);
@@ -218,6 +219,7 @@ std::string table_note::json() const {
     if (was_left) out.set("left", true);
     if (!former_sink.empty()) out.set("former_sink", former_sink);
     if (!difference.empty()) out.set("difference", difference);
+    if (has_nul) out.set("nul", true);
     if (has_nul_key) out.set("nul_key", true);
     if (has_fffd_key) out.set("fffd_key", true);
     if (superseded_ms != 0) out.set("superseded_ms", superseded_ms);
@@ -294,7 +296,13 @@ std::string skipped_data(const stored_table& feed, const table_note& note,
                reset +
                ", which deletes them. If they are closed windows of a view, reset that view first";
     }
-    return skipped_changes(feed, note, options);
+    if (auto text = skipped_changes(feed, note, options); !text.empty()) return text;
+    if (!note.has_nul || options.accepts_nul) return {};
+    return table +
+           " has had U+FFFD in place of the character NUL, which Postgres cannot store in text; "
+           "`weir verify` lists such rows. Correct them or give the source's column a binary type, "
+           "and then " +
+           reset + "; or set accept_nul = true";
 }
 
 }  // namespace weir::connectors::postgres

@@ -591,7 +591,7 @@ void table_notes::start_anew(noted_table& table) {
     note.is_written = note.has_skipped_delete = note.has_skipped_reload = false;
     note.has_former_rows = note.has_missed_changes = note.had_other_rows = false;
     note.has_skipped_truncate = note.was_filled = note.has_rows = note.has_repeated_rows = false;
-    note.has_nul_key = note.has_fffd_key = false;
+    note.has_nul = note.has_nul_key = note.has_fffd_key = false;
     note.keyless = {};
     note.former_before_xid = 0;
     outdate_left_tables(table);
