@@ -92,19 +92,33 @@ def cutover_names_what_postgres_does_differently(shop):
     shop.source("""create table posts(id int primary key, body longtext, slug varchar(50),
             at datetime default current_timestamp, short float default 1.25,
             fine float default 1.2345678, kind varbinary(9) default 'any',
-            round float default 1000001, key(body(10)), unique key(slug(3)));
+            round float default 1000001, key(body(10)), unique key(slug(3), id));
         insert into posts(id) values (7);
         create table grouped(g int, id int auto_increment, primary key(g, id)) engine = myisam""")
     shop.start_copy("grouped")
     shop.expect("select id from shop.posts", 7)
     text = verb(shop, "cutover", 1)
-    for each in ("substr(body, 1, 10)", "unique index slug covers only a prefix", "time zone",
+    for each in ("on (substr(body, 1, 10))", "on (substr(slug, 1, 3), id)",
+                 "unique index slug covers only a prefix", "time zone",
                  "column short the default '1.25'", "column fine lacks the source's default",
                  "column round lacks the source's default",
                  "column id lacks the source's counter for each group"):
         assert each in text, (each, text)
     assert "INDEX ON" not in text, text
     assert shop.target("insert into shop.posts(id) values (1) returning kind = 'any'") == [(True,)]
+
+
+@full_scenario
+def cutover_keeps_the_moment_of_a_default_and_skips_views(shop):
+    shop.source("""set time_zone = '+09:00'; create table terms(id int primary key,
+        ends timestamp(3) not null default '2030-01-01 00:00:00.5'); set time_zone = '+00:00';
+        insert into terms(id) values (1)""")
+    shop.add("total", "", 'select count(*) as n from "shop.shop.terms"')
+    shop.start_copy(**{"from": ["shop.*", "total"]})
+    shop.expect("select n from public.total", 1)
+    assert "the view total is not compared" in verb(shop, "cutover", 0)
+    shop.target("insert into shop.terms(id) values (2)")
+    shop.expect("select id from shop.terms where ends = '2029-12-31 15:00:00.5+00'", 1, 2)
 
 
 @full_scenario

@@ -430,7 +430,7 @@ std::string view_run::problem() const {
         if (input.is_removed && !state.definition.accepts_gaps())
             return fmt::format(
                 "the table of \"{}\" was dropped, renamed or partitioned, so the result keeps its "
-                "last rows; read the new topic (for a partitioned table, set "
+                "last rows; read the new topic (for a partitioned table of Postgres, set "
                 "publish.via.partition.root), or set on_gap = \"accept\"",
                 state.topics[index]);
         if (auto counted = counted_change_problem(state, index); !counted.empty()) return counted;

@@ -5,6 +5,7 @@
 #include "base/text/ascii.hpp"
 #include "base/text/lists.hpp"
 #include "base/text/numbers.hpp"
+#include "connectors/mysql/server/column_type.hpp"
 
 namespace weir::connectors::mysql::verify {
 namespace {
@@ -92,6 +93,11 @@ class create_reader {
         }
         if (column.kind == column_kind::binary && is_plain_string(tokens_.peek()))
             into.set("default", "\\x" + base::to_hex(tokens_.peek().text));
+        // The catalog has a TIMESTAMP in the time zone of the session that created the table.
+        else if (column.kind == column_kind::timestamp && is_plain_string(tokens_.peek()) &&
+                 column.initial)
+            into.set("default", parse_default(column, tokens_.peek().text, default_form::value)
+                                    .value_or(*column.initial));
         else if (has_certain_default(column) && !tokens_.is("("))
             into.set("default", *column.initial);
         else
@@ -137,16 +143,18 @@ class create_reader {
         columns_.push_back(std::move(out));
     }
 
-    // Nothing if the list has an expression. `prefixes` gets each prefix as Postgres's SQL.
-    std::optional<tree> read_columns(std::vector<std::string>* prefixes = nullptr) {
+    // Nothing if the list has an expression. `parts` gets each part as Postgres's SQL.
+    std::optional<tree> read_columns(std::vector<std::string>* parts = nullptr) {
         auto out = tree::array();
         if (!tokens_.accept("(")) return std::nullopt;
         do {
             if (!is_at_name()) return std::nullopt;
             const auto name = tokens_.take().text;
             out.push_back(name);
-            if (prefixes != nullptr && tokens_.accept("("))
-                prefixes->push_back("substr(" + name + ", 1, " + tokens_.take().text + ")");
+            if (parts != nullptr)
+                parts->push_back(tokens_.accept("(")
+                                     ? "substr(" + name + ", 1, " + tokens_.take().text + ")"
+                                     : name);
             while (!tokens_.at_end() && (tokens_.depth() > 2 || !tokens_.is(", )")))
                 tokens_.take();
         } while (tokens_.accept(","));
@@ -159,8 +167,8 @@ class create_reader {
         const bool is_unique = is_primary || tokens_.accept("unique");
         tokens_.accept("key");
         const auto name = is_at_name() ? tokens_.take().text : "PRIMARY";
-        std::vector<std::string> prefixes;
-        auto columns = read_columns(&prefixes);
+        std::vector<std::string> parts;
+        auto columns = read_columns(&parts);
         if (!columns) {
             remarks_.push_back("the source has the index " + name + " on an expression");
             return;
@@ -168,10 +176,11 @@ class create_reader {
         if (counter_ && columns->items().front().string() == columns_[*counter_]["name"].string())
             is_counter_first_ = true;
         // An index on the whole column would allow more rows, and fail on long values.
-        if (!prefixes.empty()) {
+        if (!std::ranges::equal(parts, columns->items(), {}, {}, &tree::string)) {
             remarks_.push_back(std::string("the source's ") + (is_unique ? "unique " : "") +
-                               "index " + name + " covers only a prefix; in Postgres, that is " +
-                               base::join(prefixes, " and "));
+                               "index " + name +
+                               " covers only a prefix; in Postgres, create it on (" +
+                               base::join(parts, ", ") + ")");
             if (!is_primary) return;
         }
         indexes_.push_back(tree::object({{"name", name},

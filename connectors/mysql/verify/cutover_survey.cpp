@@ -119,13 +119,19 @@ result<base::json::value> survey_table(session& server, const table_name& name,
     return out;
 }
 
-result<base::json::value> survey_server(session& server, const std::vector<table_name>& copied) {
+result<base::json::value> survey_server(session& server, const std::vector<table_name>& copied,
+                                        const std::vector<std::string>& views) {
     auto remarks = base::json::value::array();
+    for (const auto& each : views)
+        remarks.push_back("the view " + each +
+                          " is not compared, and gets no changes after the switch");
     const auto writer = find_writer(server, copied);
     if (!writer) return pass(writer);
     if (auto listed = copied.empty() ? result<>() : list_uncopied(server, copied, remarks); !listed)
         return pass(listed);
-    return base::json::value::object({{"writer", *writer}, {"remarks", std::move(remarks)}});
+    return base::json::value::object({{"writer", *writer},
+                                      {"views", base::json::value::array_of(views)},
+                                      {"remarks", std::move(remarks)}});
 }
 
 }  // namespace weir::connectors::mysql::verify

@@ -13,6 +13,7 @@ result<> check_primary(session& server);
 result<base::json::value> survey_table(session& server, const table_name& name,
                                        const table_definition& table);
 // `copied` is sorted.
-result<base::json::value> survey_server(session& server, const std::vector<table_name>& copied);
+result<base::json::value> survey_server(session& server, const std::vector<table_name>& copied,
+                                        const std::vector<std::string>& views);
 
 }  // namespace weir::connectors::mysql::verify

@@ -170,10 +170,18 @@ class provided_tables final : public sdk::table_provider {
             tables.push_back(std::move(*table));
             copied.push_back(each.name);
         }
-        add_views(std::move(topics), tables);
+        const auto views = copied_views(std::move(topics));
+        // The application that moves has no such tables in MySQL, so they do not hold it up.
+        for (const auto& each : is_cutover_ ? std::span<const std::string>() : views)
+            tables.push_back(
+                tree::object({{"schema", ""},
+                              {"name", each},
+                              {"topic", each},
+                              {"routed_topic", each},
+                              {"obstacle", "it is a view, which MySQL cannot compute"}}));
         into.set("tables", std::move(tables));
         if (!is_cutover_) return {};
-        auto survey = survey_server(*server_, copied);
+        auto survey = survey_server(*server_, copied, views);
         if (!survey) return pass(survey);
         into.set("cutover", std::move(*survey));
         return {};
@@ -224,21 +232,17 @@ class provided_tables final : public sdk::table_provider {
     }
 
     // `topics`: those of the captured tables.
-    void add_views(std::vector<std::string> topics, tree& into) const {
+    std::vector<std::string> copied_views(std::vector<std::string> topics) const {
+        std::vector<std::string> out;
         for (const auto& view : views_) {
             const auto is_read = [&](const auto& each) {
                 return cdc::is_selected(view.inputs, each);
             };
             if (std::ranges::none_of(topics, is_read)) continue;
             topics.push_back(view.topic);
-            if (!cdc::is_selected(inputs_, view.topic)) continue;
-            into.push_back(
-                tree::object({{"schema", ""},
-                              {"name", view.topic},
-                              {"topic", view.topic},
-                              {"routed_topic", view.topic},
-                              {"obstacle", "it is a view, which MySQL cannot compute"}}));
+            if (cdc::is_selected(inputs_, view.topic)) out.push_back(view.topic);
         }
+        return out;
     }
 
     source_settings settings_;

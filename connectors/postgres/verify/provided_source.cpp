@@ -72,6 +72,8 @@ database_result<sourced_tables> read_provided(const provided_source& source, sql
     if (prefix.ends_with('.')) prefix.remove_suffix(1);
     out.settings.events.prefix = prefix;
     if (source.description["is_exact"].is_true()) out.settings.events.format = event_format::exact;
+    for (const auto& each : source.description["cutover"]["views"].items())
+        out.ignored_topics.emplace_back(each.string());
     known_types known;
     for (const auto& each : source.tables()) {
         auto table = provided_table(each, target, known);

@@ -57,7 +57,8 @@ struct sourced_tables {
     std::vector<sourced_table> tables;
     bool has_large_objects = false;
     std::vector<sourced_table> view_inputs = {};
-    std::vector<sourced_table> childless = {};  // partitioned tables without partitions
+    std::vector<sourced_table> childless = {};     // partitioned tables without partitions
+    std::vector<std::string> ignored_topics = {};  // of views that a cutover does not compare
 };
 
 struct source_and_sink {

@@ -211,6 +211,7 @@ database_result<std::vector<std::string>> find_strays(const compared_servers& se
     std::set<std::string> prefixes;
     for (const auto& source : sources) {
         prefixes.insert(source.settings.events.prefix + ".");
+        topics.insert(source.ignored_topics.begin(), source.ignored_topics.end());
         for (const auto& each : source.tables) {
             topics.insert(each.topic);
             copies.insert(copy_name_of(each, servers.sink).quoted());
