@@ -227,4 +227,20 @@ def patterns_match_a_database_with_a_dot(shop):
     assert "secrets" not in output and "exclusion shop.v2.plian matches no table" in output, output
 
 
+@scenario
+def cascades_of_a_table_that_is_granted_later_are_followed(shop):
+    shop.use_own_server()
+    shop.source(FAMILY + ONLY_MARKS + "grant select on shop.parents to weir")
+    shop.capture = {"on_cascade": "reread"}
+    shop.start_copy("parents")
+    shop.source("insert into children values (5, 3)")
+    shop.reports("children")
+    shop.source("delete from parents where id = 3")
+    shop.settle()
+    shop.source("grant select on shop.children to weir")
+    shop.equal("children")
+    shop.apply("children", "delete from parents where id = 1")
+    shop.until(lambda: not shop.source_problems(), "the problem has ended")
+
+
 main()

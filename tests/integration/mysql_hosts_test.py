@@ -2,8 +2,10 @@
 up. Method: write to a second host of `dsn`, or move a proxy to another server."""
 from cut_proxy import CutProxy
 from mysql_pipeline import ITEMS, main, only_on
+from mysql_server import galera_pair
 from pipeline_process import weir
-from sync_pair import scenario
+from postgres_capture import component
+from sync_pair import EVOLVING, scenario
 
 
 def create_pair(shop):
@@ -91,6 +93,45 @@ def a_host_with_the_same_server_id_is_a_problem(shop):
     shop.capture = {"dsn": first.dsn(second)}
     shop.start_copy("items")
     refuses_cutover(shop, "is writable too")
+
+
+@scenario
+@only_on("mariadb")
+def a_writable_host_without_a_binlog_is_a_problem(shop):
+    first, second = shop.use_own_server(), shop.add_server("--skip-log-bin")
+    shop.source(ITEMS)
+    shop.capture = {"dsn": first.dsn(second, database="")}
+    shop.start_copy("items")
+    refuses_cutover(shop, "is writable too")
+
+
+@scenario
+def a_name_that_moves_to_a_server_without_the_user_is_reported(shop):
+    _, replica = create_pair(shop)
+    proxy = start_behind_proxy(shop)
+    replica.promote()
+    replica.sql("drop user weir")
+    proxy.target = ("127.0.0.1", replica.port)
+    shop.reports("cannot log in again")
+
+
+@scenario
+@only_on("mariadb")
+def a_galera_node_that_leaves_its_cluster_is_noticed(shop):
+    first, second = shop.cleanup.enter_context(galera_pair())
+    shop.use(first)
+    shop.source.create()
+    shop.source(ITEMS)
+    shop.capture = {"dsn": first.dsn(second)}
+    shop.more = shop.sink("copy", EVOLVING)
+    shop.more += component("source", "alone", {"dsn": first.dsn()}, "mysql")
+    shop.run()
+    shop.equal("items")
+    first.sql("set global wsrep_provider_options = 'gmcast.isolate=1'")
+    shop.use(second)
+    shop.apply("items", "insert into items(id) values (9)")
+    shop.until(lambda: "not in the primary component" in shop.weir.trace("alone"), "a problem")
+    assert not shop.source_problems()
 
 
 main()

@@ -253,4 +253,19 @@ def a_mask_follows_a_rename_that_the_binlog_lacks(shop):
     shop.reports("shop.people has appeared without a statement")
 
 
+@scenario
+def a_mask_follows_a_table_that_a_query_creates(shop):
+    start_masked(shop)
+    shop.source("create table ids as select id from users")
+    shop.equal("ids")
+    assert not shop.source_problems()
+    shop.source("create table backup as select email, 7 as n from users")
+    shop.expect("select email, n from shop.backup", ("****", 7))
+    shop.reports("shop.backup was created by a query", "shop.users.email")
+    shop.restart()
+    shop.source("insert into backup values ('private-2', 8)")
+    shop.expect("select email, n from shop.backup", ("****", 7), ("****", 8))
+    assert "private" not in str(shop.events("backup"))
+
+
 main()

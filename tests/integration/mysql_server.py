@@ -8,6 +8,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
+from unittest import mock
 
 import pymysql
 
@@ -166,3 +167,53 @@ class MySql:
     def __exit__(self, kind, value, trace):
         self.kill()
         shutil.rmtree(self.directory, ignore_errors=True)
+
+
+# Galera's state transfer between nodes with equal files. It passes on only the position.
+TRANSFER = """#!/bin/bash
+while [ $# -gt 0 ]; do
+  case $1 in --role | --address | --gtid | --gtid-domain-id) declare "${1//-/}=$2" ;; esac
+  shift
+done
+if [ "$role" = joiner ]; then
+  echo "ready $address"
+  cat "$0.pipe"
+else
+  echo "$gtid $gtiddomainid" > "$0.pipe"
+  echo "done $gtid"
+fi
+"""
+
+
+def galera_options(name, port, peers, weight):
+    provider = (f"gmcast.listen_addr=tcp://127.0.0.1:{port};ist.recv_addr=127.0.0.1:{free_port()};"
+                f"gcache.size=8M;pc.weight={weight}")
+    return ["--wsrep-on", f"--wsrep-provider={installation('mariadb')}/lib/libgalera_smm.so",
+            f"--wsrep-provider-options={provider}", f"--wsrep-cluster-address=gcomm://{peers}",
+            f"--wsrep-node-name={name}", f"--wsrep-node-address=127.0.0.1:{port}",
+            "--wsrep-gtid-mode", "--wsrep-gtid-domain-id=7", "--server-id=1",
+            "--skip-gtid-strict-mode", "--innodb-autoinc-lock-mode=2",
+            "--wsrep-sst-method=position", f"--wsrep-sst-receive-address=127.0.0.1:{free_port()}"]
+
+
+@contextlib.contextmanager
+def galera_pair():
+    """Two MariaDB nodes of a cluster. The second keeps the quorum without the first."""
+    port = free_port()
+    first = MySql("mariadb", *galera_options("first", port, "", 1))
+    script = f"{first.directory}/wsrep_sst_position"
+    write_text(script, TRANSFER)
+    os.chmod(script, 0o755)
+    os.mkfifo(f"{script}.pipe")
+    with mock.patch.dict(os.environ, PATH=f"{first.directory}:{os.environ['PATH']}"), first:
+        first.process.terminate()
+        first.process.wait()
+        second = MySql("mariadb", *galera_options("second", free_port(), f"127.0.0.1:{port}", 2))
+        shutil.copytree(f"{first.directory}/data", f"{second.directory}/data", dirs_exist_ok=True)
+        for each in first, second:
+            write_text(f"{each.directory}/users.sql", "")
+        first.start()
+        with second:
+            wait_for(lambda: second.sql("show status like 'wsrep_ready'")[0][1] == "ON", 120,
+                     "the second node has joined")
+            yield first, second

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # mysql.sh VERSION installs a server below ${WEIR_PEERS:-build/peers}, and prints a directory that
 # has bin/mysqld and the new data directory `fresh`. No system service is installed or started.
-#   mariadb       unpacks Debian's MariaDB
+#   mariadb       unpacks Debian's MariaDB and Galera
 #   8.0, 8.4, 9   MySQL from conda-forge; exits with 77 (skipped) if micromamba is not installed
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -13,7 +13,7 @@ base=$home
 options=(--no-defaults --basedir="$base" --datadir="$base/fresh" --innodb-use-native-aio=0)
 
 install_mariadb() {
-  local sudo='' packages=(mariadb-server-core mariadb-client-core) file
+  local sudo='' packages=(mariadb-server-core mariadb-client-core galera-4) file
   [ "$(id -u)" = 0 ] || sudo=sudo
   mkdir "$home"
   cd "$home"

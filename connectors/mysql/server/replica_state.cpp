@@ -106,6 +106,24 @@ result<> read_group_facts(session& server, replica_state& into) {
     return {};
 }
 
+result<> read_galera_facts(session& server, replica_state& into) {
+    const auto galera =
+        server.query("SHOW GLOBAL VARIABLES WHERE Variable_name = 'wsrep_on' AND Value = 'ON'");
+    if (!galera || galera->empty()) return galera ? result<>() : pass(galera);
+    const auto rows = server.query(
+        "SHOW GLOBAL STATUS WHERE Variable_name IN ('wsrep_ready', 'wsrep_cluster_state_uuid', "
+        "'wsrep_cluster_conf_id', 'wsrep_incoming_addresses')");
+    if (!rows) return pass(rows);
+    for (const auto& row : *rows) {
+        into.galera_view += row[1] + ' ';
+        if (row[0] == "wsrep_ready" && row[1] != "ON")
+            into.fault = server.address().text() +
+                         " is not in the primary component of its Galera cluster, so it gets no "
+                         "changes";
+    }
+    return {};
+}
+
 }  // namespace
 
 result<replica_state> read_replica_state(session& server) {
@@ -116,6 +134,7 @@ result<replica_state> read_replica_state(session& server) {
     const auto read = server.is_mariadb() ? read_mariadb_facts(server, status.has_value(), out)
                                           : read_group_facts(server, out);
     if (!read) return pass(read);
+    if (auto galera = read_galera_facts(server, out); !galera) return pass(galera);
     if (!out.has_stopped_thread) return out;
     // A promoted server may keep its settings, but it is writable and all its threads have stopped.
     const auto is_unpromoted = out.is_applying ? true : is_read_only(server);
@@ -146,7 +165,10 @@ result<std::string> read_filters(session& server) {
 result<bool> is_read_only(session& server) {
     const auto rows = server.query("SELECT @@global.read_only");
     if (!rows) return pass(rows);
-    return rows->front()[0] != "0" && rows->front()[0] != "OFF";
+    if (rows->front()[0] != "0" && rows->front()[0] != "OFF") return true;
+    replica_state galera;
+    if (auto read = read_galera_facts(server, galera); !read) return pass(read);
+    return !galera.fault.empty();
 }
 
 }  // namespace weir::connectors::mysql

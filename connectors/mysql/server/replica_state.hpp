@@ -11,14 +11,16 @@ struct replica_state {
     bool is_receiving = false;  // it is connected to a primary
     bool has_stopped_thread = false;
     bool is_hidden = false;  // it has been a replica, and the user may not see whether it still is
-    std::string progress = {};  // changes whenever it applies a transaction of another server
-    std::string filters = {};   // the names of those that are set
-    std::string fault = {};     // why it gets no changes from its primary
+    std::string progress = {};     // changes whenever it applies a transaction of another server
+    std::string filters = {};      // the names of those that are set
+    std::string fault = {};        // why it gets no changes from its primary
+    std::string galera_view = {};  // the same on all nodes that form a cluster; else empty
 };
 
 result<replica_state> read_replica_state(session& server);
 // The names of the replication filters that may hide changes, also on a promoted server.
 result<std::string> read_filters(session& server);
+// A Galera node that has left its cluster refuses writes too.
 result<bool> is_read_only(session& server);
 
 }  // namespace weir::connectors::mysql

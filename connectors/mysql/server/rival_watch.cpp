@@ -15,21 +15,24 @@ bool is_refused_login(const error& failure) {
 }
 
 std::optional<rival> find_rival(const connection_settings& login, const server_address& host,
-                                std::int32_t fingerprint) {
+                                const server_facts& known) {
+    const auto fingerprint = known.fingerprint;
     const auto opened = session::open(login, host, rival_timeout);
     if (!opened && is_refused_login(opened.error())) return rival{host.text(), pass(opened)};
     if (!opened || is_read_only(**opened).value_or(true)) return std::nullopt;
     if (read_fingerprint(**opened).value_or(fingerprint) == fingerprint) return std::nullopt;
     auto facts = read_server_facts(**opened);
+    if (!facts) return std::nullopt;
     // All nodes of a Galera cluster have the same rows, whatever their GTIDs.
-    if (!facts || facts->is_galera()) return std::nullopt;
+    if (facts->is_galera() && facts->replica.galera_view == known.replica.galera_view)
+        return std::nullopt;
     return rival{host.text(), std::move(*facts)};
 }
 
-std::vector<rival> find_rivals(const connection_settings& login, std::int32_t fingerprint) {
+std::vector<rival> find_rivals(const connection_settings& login, const server_facts& known) {
     std::vector<rival> out;
     for (const auto& each : login.hosts) {
-        if (auto found = find_rival(login, each, fingerprint)) out.push_back(std::move(*found));
+        if (auto found = find_rival(login, each, known)) out.push_back(std::move(*found));
     }
     return out;
 }
@@ -37,15 +40,18 @@ std::vector<rival> find_rivals(const connection_settings& login, std::int32_t fi
 // Empty if `current` has all transactions of the rival.
 result<std::string> conflict_of(const rival& other, session& current) {
     const auto address = current.address().text();
-    if (!other.facts && other.address == address) return "";
+    if (!other.facts && other.address == address)
+        return "the source is still connected, but cannot log in again, or see whether " + address +
+               " leads to another server now: " + other.facts.error().text;
     if (!other.facts)
         return "cannot see whether " + other.address + " has taken over from " + address + ": " +
                other.facts.error().text;
     const auto known = read_server_facts(current);
     if (!known) return pass(known);
     // Two servers with one id give the same GTIDs to different transactions.
-    const bool has_all = known->has_gtids() && known->identity() != other.facts->identity() &&
-                         known->has_transactions_of(*other.facts);
+    const bool are_comparable = known->has_gtids() && other.facts->can_see_binlog &&
+                                known->identity() != other.facts->identity();
+    const bool has_all = are_comparable && known->has_transactions_of(*other.facts);
     // Without GTIDs, nothing shows whether a replica has transactions of its own.
     if (has_all || (!known->has_gtids() && other.facts->replica.is_receiving)) return "";
     return other.address + " is writable too, and may have transactions that the source's server " +
@@ -60,14 +66,14 @@ std::unexpected<error> has_moved(const std::string& address) {
 
 result<> check_host(const connection_settings& login, const session& current,
                     const server_facts& known) {
-    const auto other = find_rival(login, current.address(), known.fingerprint);
+    const auto other = find_rival(login, current.address(), known);
     return other && other->facts ? has_moved(other->address) : result<>();
 }
 
 result<> refuse_rivals(const connection_settings& login, session& current) {
-    const auto fingerprint = read_fingerprint(current);
-    if (!fingerprint) return pass(fingerprint);
-    for (const auto& each : find_rivals(login, *fingerprint)) {
+    const auto known = read_server_facts(current);
+    if (!known) return pass(known);
+    for (const auto& each : find_rivals(login, *known)) {
         const auto conflict = conflict_of(each, current);
         if (!conflict) return pass(conflict);
         if (!conflict->empty()) return fail(*conflict);
@@ -96,7 +102,7 @@ result<std::string> rival_watch::check(const connection_settings& login, session
         if (search_.wait_for(std::chrono::seconds(0)) != std::future_status::ready) return problem_;
         rivals_ = search_.get();
     }
-    search_ = std::async(std::launch::async, find_rivals, login, known.fingerprint);
+    search_ = std::async(std::launch::async, find_rivals, login, known);
     return problem_;
 }
 

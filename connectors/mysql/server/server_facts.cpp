@@ -28,7 +28,7 @@ result<gtid_set> parsed_gtids(std::string_view text) {
 }
 
 result<server_facts> read_variables(session& server) {
-    server_facts out = {.is_mariadb = server.is_mariadb()};
+    server_facts out = {.is_mariadb = server.is_mariadb(), .version = server.version()};
     const auto rows = server.query(
         "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('version', 'server_id', 'server_uuid', "
         "'hostname', 'port', 'gtid_mode', 'log_bin', "

@@ -17,6 +17,7 @@ struct binlog_file {
 
 struct server_facts {
     bool is_mariadb = false;
+    unsigned long version = 0;  // see session::version()
     std::map<std::string, std::string, std::less<>> variables = {};
     bool can_see_binlog = false;  // it is on, and the user may ask about it
     binlog_point end = {};

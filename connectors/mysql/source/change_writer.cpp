@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "base/text/ascii.hpp"
 #include "connect/cdc/requests/signal.hpp"
 #include "connectors/mysql/server/catalog.hpp"
 #include "connectors/mysql/source/findings.hpp"
-#include "connectors/mysql/tables/definition.hpp"
 
 namespace weir::connectors::mysql {
 namespace {
@@ -222,33 +222,30 @@ result<> change_writer::take_event(const cdc::logged_message& logged) {
                         " was skipped, because binlog_row_metadata or binlog_row_image was not "
                         "FULL; correct that, and send it again");
     if (!is_readable) return {};
-    if (table_->is_captured) adopt(*table_);
+    if (auto adopted = table_->is_captured ? adopt(*table_) : result<>(); !adopted) return adopted;
     if (rows_.open(event_, *table_->layout)) return {};
     return fail("the rows of " + table_->name.text() + " at " + task.origin.file + ":" +
                 std::to_string(logged.at.bytes) + " do not fit their table map");
 }
 
-void change_writer::adopt(bound_table& table) {
-    if (table.relation && table.relation == table.state->relation) return;
+result<> change_writer::adopt(bound_table& table) {
+    if (table.relation && table.relation == table.state->relation) return {};
+    const auto& definition = table.layout->definition;
     table.state = &with_.task.tables.entry(table.name);
+    const auto creates_it = [&](const statement& each) {
+        return each.is == verb::create &&
+               base::equals_ignoring_case(each.tables.front().text(), table.name.text());
+    };
     if (!table.state->is_present) {
-        // The user may not see it in the catalog, or its CREATE TABLE was not logged.
-        with_.events.renew(*table.state, with_.task.settings.snapshot.reads(table.name)
-                                             ? read_kind::repair
-                                             : read_kind::definition);
-        // A rename that the source has missed must not reveal a column.
-        for (const auto& [name, former] : with_.task.tables.all()) {
-            if (name == table.name || !former.is_present || former.hidden_columns.empty() ||
-                !resembles(table.layout->definition, former))
-                continue;
-            pass_rules(former, *table.state);
-            with_.task.note_doubt("table " + table.name.text() +
-                                  " has appeared without a statement and may have the rows of " +
-                                  name.text() + ", so it gets the column rules of that table");
-        }
+        ddl_.add_unannounced(*table.state, definition);
+        if (auto read = with_.cascades.read_tables({table.name}); !read) return read;
+        with_.binder.forget_all();
+    } else if (std::ranges::any_of(with_.stream.committed()->ddl, creates_it)) {
+        ddl_.hide_copied_columns(*table.state, definition);
     }
-    with_.events.adopt(*table.state, table.layout->definition);
+    with_.events.adopt(*table.state, definition);
     table.relation = table.state->relation;
+    return {};
 }
 
 void change_writer::follow_update() {

@@ -38,7 +38,7 @@ class change_writer {
     result<> check_keys(const statement& parsed);
     void write_truncate(table_state& table);
     result<> take_event(const cdc::logged_message& logged);
-    void adopt(bound_table& table);
+    result<> adopt(bound_table& table);
     void write_row();
     void follow_update();
     // Returns whether it has become a record.

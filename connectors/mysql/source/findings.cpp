@@ -324,9 +324,11 @@ std::vector<finding> setting_findings(const server_facts& facts, const source_se
                                       std::span<const catalog_table> captured) {
     using enum severity;
     setting_checker check(facts);
-    if (!facts.variables.contains("binlog_row_metadata"))
+    // Before 8.0.22, MySQL's table maps give the wrong signs to the columns after a YEAR.
+    const bool has_wrong_signs = !facts.is_mariadb && facts.version < 80022;
+    if (has_wrong_signs || !facts.variables.contains("binlog_row_metadata"))
         return {{stops_source, "the server has version " + std::string(facts.variable("version")) +
-                                   ", but MySQL 8.0 or MariaDB 10.5 is required"}};
+                                   ", but MySQL 8.0.22 or MariaDB 10.5 is required"}};
     check.require_at_start("log_bin", "log_bin and a server_id", "the server writes no binlog");
     check.require(stops_new_source, "binlog_format", "ROW", "the binlog lacks changed rows");
     check.require(stops_new_source, "binlog_row_image", "FULL", "the binlog has partial rows");
@@ -385,7 +387,8 @@ std::string find_signal_problem(session& server, const source_settings& settings
     if (name.empty()) return {};
     const auto dot = name.find('.');
     const auto table = quoted_name(table_name{name.substr(0, dot), name.substr(dot + 1)});
-    const auto probe = server.execute("SELECT 1 FROM " + table + " LIMIT 0");
+    // Unlike a SELECT, this does not wait for a lock on the table.
+    const auto probe = server.query("SHOW CREATE TABLE " + table);
     if (probe || !is_missing_table(probe.error())) return {};
     return "the signal table " + name + " does not exist. Run: CREATE TABLE " + table +
            " (id VARCHAR(42) PRIMARY KEY, type VARCHAR(32), data TEXT);";

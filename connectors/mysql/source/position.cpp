@@ -163,6 +163,7 @@ bool read_table(const tree& partition, const tree& json, table_state& into) {
             .former_columns = texts_of(json["former_columns"]),
             .hidden_columns = texts_of(json["hidden_columns"]),
             .clear_columns = texts_of(json["clear_columns"]),
+            .may_miss_cascades = json["unread_keys"].is_true(),
             .invalid_dates = texts_of(json["invalid_dates"]),
             .safe_shadow = std::string(json["safe_shadow"].string()),
             .key_values = {.has_zero = json["zero_key"].is_true(),
@@ -258,6 +259,7 @@ std::string offset_of(const table_state& table) {
                              {"skipped", table.skipped},
                              {"filter_digest", table.filter_digest},
                              {"skipped_rows", table.has_skipped_rows},
+                             {"unread_keys", table.may_miss_cascades},
                              {"definitions", table.definition_count},
                              {"difference", table.difference},
                              {"extra_rows", table.has_extra_rows}});

@@ -107,7 +107,8 @@ result<> stream_run::watch_grants() {
     if (!captured) return pass(captured);
     for (const auto& each : *captured) {
         if (task_.listed_tables.contains(each.name)) continue;
-        if (task_.tables.find(each.name) == nullptr || !task_.grant_problem.empty())
+        const auto* table = task_.tables.find(each.name);
+        if (table == nullptr || table->may_miss_cascades || !task_.grant_problem.empty())
             return fail("table " + each.name.text() + " has become visible", error_kind::temporary);
     }
     return {};
@@ -132,6 +133,7 @@ result<> stream_run::watch_server() {
     if (!replica) return pass(replica);
     if (const auto known = task_.facts.unlogged_progress(); known && *known != replica->progress)
         return fail("the server has become a replica", error_kind::temporary);
+    task_.facts.replica.galera_view = replica->galera_view;
     const auto rival =
         task_.rivals.check(task_.settings.login, *task_.server, task_.facts, task_.now_us);
     if (!rival) return pass(rival);

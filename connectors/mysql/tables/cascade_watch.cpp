@@ -59,7 +59,31 @@ std::string unreadable_keys_problem(const cascade_graph& graph, const source_set
     return {};
 }
 
+void cascade_watch::add_descendants(const table_name& parent, std::set<table_name>& into) const {
+    for (const auto& each : graph_.after_delete(parent))
+        into.insert(each.table);
+    for (const auto& each : graph_.after_update(parent, nullptr))
+        into.insert(each.table);
+}
+
+// A grant ends the problem, but does not bring back the cascades that were missed until then.
+void cascade_watch::follow_unreadable_keys() {
+    auto affected = task_.facts.logs_cascades() ? std::set<table_name>() : graph_.unreadable();
+    if (!std::exchange(may_miss_cascades_, !affected.empty()) && affected.empty()) return;
+    for (const auto& each : std::set(affected))
+        add_descendants(each, affected);
+    for (auto& [name, table] : task_.tables.all()) {
+        if (!table.is_present || table.may_miss_cascades == affected.contains(name)) continue;
+        table.may_miss_cascades = !table.may_miss_cascades;
+        task_.tables.note_change(table);
+        if (!table.may_miss_cascades && table.has_records && graph_.keys().contains(name))
+            events_.repair(table, row_effect::replaces_rows,
+                           "may have changed by foreign keys that the user could not read");
+    }
+}
+
 void cascade_watch::report_hidden_cascades() {
+    follow_unreadable_keys();
     auto& problem = task_.cascade_problem;
     problem = task_.facts.logs_cascades() ? "" : unreadable_keys_problem(graph_, task_.settings);
     if (task_.facts.logs_cascades() || !problem.empty()) return;
@@ -159,7 +183,8 @@ result<> cascade_watch::load() {
     // The catalog does not list a child that the user may no longer read.
     std::vector<table_name> unlisted;
     for (const auto& [name, table] : task_.tables.all()) {
-        if (table.is_present && !table.foreign_keys.empty() && !graph_.keys().contains(name))
+        const bool may_be_child = !table.foreign_keys.empty() || table.may_miss_cascades;
+        if (table.is_present && may_be_child && !graph_.keys().contains(name))
             unlisted.push_back(name);
     }
     if (const auto more = read_keys(*task_.server, std::move(unlisted), graph_); !more)
@@ -208,12 +233,17 @@ result<bool> cascade_watch::follow(const statement& parsed) {
     for (const auto& each : parsed.foreign_keys) {
         if (graph_.is_parent(each.parent)) names.push_back(each.parent);
     }
-    const auto read = read_keys(*task_.server, names, graph_);
+    if (auto read = read_tables(std::move(names)); !read) return pass(read);
+    return graph_.version() != version;
+}
+
+result<> cascade_watch::read_tables(std::vector<table_name> names) {
+    const auto read = read_keys(*task_.server, std::move(names), graph_);
     if (!read) return pass(read);
     for (const auto& each : *read)
         keep_earlier_keys(each);
     report_hidden_cascades();
-    return graph_.version() != version;
+    return {};
 }
 
 void cascade_watch::follow_constraints(const table_name& child, const statement& parsed) {
@@ -235,17 +265,11 @@ void cascade_watch::follow_constraints(const table_name& child, const statement&
 void cascade_watch::report_unknown_keys(const statement& parsed) {
     if (task_.facts.logs_cascades()) return;
     std::set<table_name> children;
-    const auto add_children = [&](const table_name& parent) {
-        for (const auto& each : graph_.after_delete(parent))
-            children.insert(each.table);
-        for (const auto& each : graph_.after_update(parent, nullptr))
-            children.insert(each.table);
-    };
     if (!parsed.dropped_constraints.empty()) children.insert(parsed.tables.front());
     if (!parsed.dropped_constraints.empty() || !parsed.renamed_columns.empty())
-        add_children(parsed.tables.front());
+        add_descendants(parsed.tables.front(), children);
     for (const auto& [former, name] : parsed.renames)
-        add_children(name);
+        add_descendants(name, children);
     for (const auto& each : children) {
         if (auto* table = task_.tables.find(each); table != nullptr && table->has_records)
             events_.note_difference(*table,

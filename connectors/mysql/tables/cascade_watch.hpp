@@ -22,6 +22,8 @@ class cascade_watch {
     void join_stored_keys();
     // Returns whether any key may have changed.
     result<bool> follow(const statement& parsed);
+    // Reads the keys of these tables and of their ancestors from the catalog.
+    result<> read_tables(std::vector<table_name> names);
     // Drops the keys that the catalog has lacked, once the stream has caught up with it.
     result<> settle(const binlog_place& delivered);
     const cascade_graph& graph() const { return graph_; }
@@ -36,6 +38,8 @@ class cascade_watch {
     };
 
     std::vector<cascading_key> keys_of(const table_name& child) const;
+    void add_descendants(const table_name& parent, std::set<table_name>& into) const;
+    void follow_unreadable_keys();
     void report_hidden_cascades();
     void store_keys(const table_name& child, std::vector<cascading_key> keys);
     void keep_earlier_keys(const table_name& child);
@@ -48,6 +52,7 @@ class cascade_watch {
     table_events& events_;
     cascade_graph graph_;
     std::map<table_name, catalog_keys> unsettled_;  // the graph has more keys of these tables
+    bool may_miss_cascades_ = true;                 // some table may have that flag
 };
 
 }  // namespace weir::connectors::mysql

@@ -194,6 +194,40 @@ void ddl_follower::keep_rules(const table_state& former, const table_name& name)
     task_.tables.note_change(table);
 }
 
+void ddl_follower::add_unannounced(table_state& table, const table_definition& definition) {
+    events_.renew(table, task_.settings.snapshot.reads(table.name) ? read_kind::repair
+                                                                   : read_kind::definition);
+    // A rename that the source has missed must not reveal a column.
+    for (const auto& [name, former] : task_.tables.all()) {
+        if (name == table.name || !former.is_present || former.hidden_columns.empty() ||
+            !resembles(definition, former))
+            continue;
+        pass_rules(former, table);
+        task_.note_doubt("table " + table.name.text() +
+                         " has appeared without a statement and may have the rows of " +
+                         name.text() + ", so it gets the column rules of that table");
+    }
+}
+
+// The binlog omits the query, so only the columns' names show what it may have copied.
+void ddl_follower::hide_copied_columns(table_state& table, const table_definition& definition) {
+    const auto& rules = task_.settings.events.columns;
+    for (const auto& [name, former] : task_.tables.all()) {
+        if (!former.is_present || former.hidden_columns.empty()) continue;
+        for (const auto& each : definition.columns) {
+            const auto is_same = [&](const std::string& hidden) {
+                return base::equals_ignoring_case(hidden, each.name);
+            };
+            if (std::ranges::none_of(former.hidden_columns, is_same)) continue;
+            if (hides(rules, table, each.name)) continue;
+            inherit_names(former, table);
+            task_.note_doubt("table " + table.name.text() +
+                             " was created by a query and may have the values of " + name.text() +
+                             "." + each.name + ", so it gets the column rules of that table");
+        }
+    }
+}
+
 // The user expects a rule to hide a column's values, also those from before it got the rule's name.
 void ddl_follower::note_clear_values(const table_state& table, const std::string& column,
                                      const cdc::column_name& renamed) {

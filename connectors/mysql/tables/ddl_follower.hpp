@@ -16,6 +16,10 @@ class ddl_follower {
     // For any resolved DDL but TRUNCATE, OPTIMIZE and REPAIR.
     void apply(const statement& parsed);
     result<> rebuild(const statement& parsed);
+    // For a table that has rows in the stream but no CREATE, as if the catalog hides it.
+    void add_unannounced(table_state& table, const table_definition& definition);
+    // For the first rows of CREATE TABLE ... SELECT.
+    void hide_copied_columns(table_state& table, const table_definition& definition);
 
   private:
     result<std::string> lower_case(const std::string& name) const;
