@@ -37,6 +37,7 @@ using result_set = std::unique_ptr<MYSQL_RES, decltype(&mysql_free_result)>;
 
 // Of the login that this thread has under way.
 thread_local bool requires_tls = false;
+thread_local bool lacks_tls = false;               // by the server's greeting
 thread_local std::optional<std::string> greeting;  // until it is complete
 
 // Returns nothing until the server's first packet is complete.
@@ -63,6 +64,7 @@ void guard_password(int, MYSQL* handle, const unsigned char* bytes, std::size_t 
     if (!has_tls) return;
     greeting.reset();
     if (*has_tls) return;
+    lacks_tls = true;
     handle->options.use_ssl = 0;
     if (requires_tls) ::shutdown(mysql_get_socket(handle), SHUT_RDWR);
 }
@@ -166,13 +168,13 @@ result<std::unique_ptr<session>> session::open(const connection_settings& login,
     if (handle == nullptr) return fail("cannot initialize libmariadb", error_kind::temporary);
     set_login_options(handle, login, static_cast<unsigned>(timeout.count()));
     requires_tls = login.tls >= tls_mode::required;
+    lacks_tls = false;
     greeting.emplace();
     const bool is_connected =
         mysql_real_connect(handle, address.host.c_str(), login.user.c_str(), login.password.c_str(),
                            nullptr, address.port, nullptr, CLIENT_REMEMBER_OPTIONS) != nullptr;
     greeting.reset();
-    if (requires_tls &&
-        (is_connected ? mysql_get_ssl_cipher(handle) == nullptr : handle->options.use_ssl == 0))
+    if (requires_tls && (is_connected ? mysql_get_ssl_cipher(handle) == nullptr : lacks_tls))
         return fail(address.text() + ": the server does not offer TLS, which ssl-mode requires",
                     error_kind::temporary);
     if (!is_connected) return opened->failure();
