@@ -24,6 +24,23 @@ def tables_of_two_databases_do_not_merge_in_silence(shop):
 
 
 @scenario
+def tables_of_two_servers_do_not_merge_in_silence(shop):
+    other = shop.add_server()
+    other.sql("create database shop; use shop;" + ITEMS + "update items set id = id + 10")
+    shop.source(ITEMS)
+    west = component("source", "west", {"dsn": other.dsn(), "format": "exact"}, "mysql")
+    sink = {**EVOLVING, "from": ["shop.*", "west.*"]}
+    shop.more = west + shop.sink("copy", sink)
+    shop.run()
+    shop.until(lambda: "shares table shop.items" in shop.weir.page("/health"), "the problem")
+    shop.more = west + shop.sink("copy", {**sink, "table": "{schema}.{table}"})
+    shop.restart()
+    reset(shop, "copy")
+    shop.expect("select id from shop.items", 1, 2, 3, 11, 12, 13)
+    shop.until(lambda: "shares table" not in shop.weir.page("/health"), "the problem has ended")
+
+
+@scenario
 def a_table_that_is_captured_again_has_no_problem(shop):
     shop.source(ITEMS)
     shop.start_copy("items")

@@ -47,6 +47,14 @@ database_result<std::string> find_folded_namesake(sql_session& target, table_set
     return "";
 }
 
+void note_shared_table(table_set& tables, table_feed& feed, const std::string& merging_table) {
+    tables.notes().note_difference(
+        *feed.noted, "topic " + feed.stored.topic + " shares table " + feed.stored.target.text() +
+                         " with another one, so rows with the same key overwrite each other; "
+                         "set table = \"{topic}\" to separate them, or \"" +
+                         merging_table + "\" to merge them, ");
+}
+
 }  // namespace
 
 void report_shared_table(table_set& tables, table_feed& feed) {
@@ -58,11 +66,19 @@ void report_shared_table(table_set& tables, table_feed& feed) {
     if (!tables.options().has_default_table || !stored.source.schema.empty() ||
         !feed.noted->is_copy)
         return;
-    tables.notes().note_difference(
-        *feed.noted,
-        "topic " + stored.topic + " shares table " + stored.target.text() +
-            " with another one, so rows with the same key overwrite each other; "
-            "set table = \"{topic}\" to separate them, or \"{table}\" to merge them, ");
+    note_shared_table(tables, feed, "{table}");
+}
+
+// A source whose `topic` was edited has two feeds too, but they have the same writer.
+void report_merged_sources(table_set& tables, table_feed& feed) {
+    const auto is_of_other_source = [&](const table_feed* each) {
+        return each->noted != nullptr && !each->noted->has_left &&
+               !each->noted->note.writer.empty() &&
+               each->noted->note.writer != feed.noted->note.writer;
+    };
+    if (tables.options().has_default_table && feed.noted->is_copy &&
+        std::ranges::any_of(feed.table->feeds, is_of_other_source))
+        note_shared_table(tables, feed, "{schema}.{table}");
 }
 
 // Events of the former format may arrive later from other partitions, so their times decide.

@@ -10,6 +10,9 @@ namespace weir::connectors::postgres {
 // For a new feed of events: reports that other topics write its table too.
 void report_shared_table(table_set& tables, table_feed& feed);
 
+// After a definition from MySQL: reports that another source has a table of the same name.
+void report_merged_sources(table_set& tables, table_feed& feed);
+
 // For an event of the feed: notes which of its table's copies no longer gets the changes.
 database_result<void> follow_format(table_set& tables, table_feed& feed, std::int64_t record_ms);
 

@@ -129,6 +129,7 @@ database_result<void> record_router::add_event(const weir_record& record, std::s
     }
     if (op == 's') {
         auto defined = schema_.define(input.feed, record);
+        if (defined && is_from_mysql(record)) report_merged_sources(tables_, input.feed);
         const bool is_of_snapshot = source_member(record, "snapshot") == "true";
         return defined && is_of_snapshot ? clearing_.begin_load(input.feed) : defined;
     }
