@@ -243,4 +243,28 @@ def cascades_of_a_table_that_is_granted_later_are_followed(shop):
     shop.until(lambda: not shop.source_problems(), "the problem has ended")
 
 
+@scenario
+def the_grant_of_a_parent_without_keys_needs_no_repair(shop):
+    shop.use_own_server()
+    shop.source(FAMILY + ONLY_MARKS + "grant select on shop.children to weir")
+    shop.capture = {"tables": ["children", "marks"]}
+    shop.start_copy("children")
+    shop.source("grant select on shop.parents to weir")
+    shop.restart()
+    shop.apply("children", "insert into children values (5, 3)")
+    assert shop.ids("children") == [1, 2, 3, 4, 5] and not shop.source_problems()
+
+
+@scenario
+def cascades_through_a_hidden_table_outlast_their_key(shop):
+    shop.use_own_server()
+    shop.source(FAMILY + ONLY_MARKS + """create table toys(id int primary key, child int,
+            constraint owns foreign key (child) references children(id) on delete cascade);
+        insert into toys values (1, 1), (2, 4); grant select on shop.toys to weir""")
+    shop.capture = {"tables": ["toys", "marks"]}
+    shop.start_copy("toys")
+    shop.apply("toys", "delete from parents where id = 1; alter table toys drop foreign key owns")
+    shop.until(lambda: not shop.source_problems(), "the problem has ended")
+
+
 main()

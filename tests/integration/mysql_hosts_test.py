@@ -2,7 +2,7 @@
 up. Method: write to a second host of `dsn`, or move a proxy to another server."""
 from cut_proxy import CutProxy
 from mysql_pipeline import ITEMS, main, only_on
-from mysql_server import galera_pair
+from mysql_server import execute, galera_pair
 from pipeline_process import weir
 from postgres_capture import component
 from sync_pair import EVOLVING, scenario
@@ -116,6 +116,16 @@ def a_name_that_moves_to_a_server_without_the_user_is_reported(shop):
 
 
 @scenario
+def a_name_that_moves_to_an_expired_password_is_reported(shop):
+    _, replica = create_pair(shop)
+    proxy = start_behind_proxy(shop)
+    replica.promote()
+    replica.sql("alter user weir password expire")
+    proxy.target = ("127.0.0.1", replica.port)
+    shop.reports("cannot log in again")
+
+
+@scenario
 @only_on("mariadb")
 def a_galera_node_that_leaves_its_cluster_is_noticed(shop):
     first, second = shop.cleanup.enter_context(galera_pair())
@@ -132,6 +142,29 @@ def a_galera_node_that_leaves_its_cluster_is_noticed(shop):
     shop.apply("items", "insert into items(id) values (9)")
     shop.until(lambda: "not in the primary component" in shop.weir.trace("alone"), "a problem")
     assert not shop.source_problems()
+
+
+@scenario
+@only_on("mariadb")
+def the_other_half_of_a_split_galera_cluster_is_a_problem(shop):
+    first, second = shop.cleanup.enter_context(galera_pair())
+    shop.use(second)
+    shop.source.create()
+    shop.source(ITEMS)
+    shop.capture = {"dsn": second.dsn(first)}
+    shop.start_copy("items")
+
+    with first.connect() as session:
+        def await_status(name, value):
+            shop.until(lambda: execute(session, f"show status like '{name}'")[0][1] == value, name)
+        execute(session, "set global wsrep_provider_options = 'gmcast.isolate=1'")
+        await_status("wsrep_cluster_status", "non-Primary")
+        execute(session, "set global wsrep_provider_options = 'pc.bootstrap=YES'")
+        await_status("wsrep_ready", "ON")
+    # The source's node has the higher sequence number.
+    shop.apply("items", "insert into items(id) values (10); insert into items(id) values (11)")
+    first.sql("insert into shop.items(id) values (99)")
+    refuses_cutover(shop, "is writable too")
 
 
 main()

@@ -1,6 +1,6 @@
 """Goal: a column rule holds through renames, copies and gaps, also while the catalog is ahead of
 the stream. Method: look for the clear values in the topic and in the copy in Postgres."""
-from mysql_pipeline import ITEMS, main, only_on
+from mysql_pipeline import GATE, ITEMS, main, numbers, only_on
 from sync_pair import scenario
 
 MASK = {"columns.mask": ["shop.users.email"]}
@@ -266,6 +266,39 @@ def a_mask_follows_a_table_that_a_query_creates(shop):
     shop.source("insert into backup values ('private-2', 8)")
     shop.expect("select email, n from shop.backup", ("****", 7), ("****", 8))
     assert "private" not in str(shop.events("backup"))
+
+
+@scenario
+def a_mask_follows_a_query_before_the_snapshot_has_its_table(shop):
+    shop.source(f"""{USERS}; create table big(id int primary key);
+        insert into big select g from {numbers(500)}; select get_lock('gate', 1)""")
+    shop.capture = {**MASK, "snapshot.filter": {"shop.big": GATE}, "snapshot.chunk_rows": 100}
+    shop.run()
+    shop.await_events("big", 100)
+    shop.source("create table backup as select * from users")
+    shop.reports("shop.backup was created by a query")
+    shop.source("select release_lock('gate')")
+    shop.settle()
+    assert [each["after"]["email"] for each in shop.events("backup", "c")] == ["****"]
+
+
+@scenario
+def a_weaker_rule_does_not_replace_the_mask_of_a_copy(shop):
+    start_masked(shop, **{"column.truncate.to.30.chars": r"shop\..*\.email"})
+    shop.source("create table backup as select * from users")
+    shop.expect("select email from shop.backup", "****")
+
+
+@scenario
+def a_table_with_the_name_of_a_masked_copy_is_a_problem(shop):
+    start_masked(shop)
+    shop.source("create table report like users; insert into report select * from users")
+    shop.expect("select id, email from shop.report", (1, "****"))
+    assert not shop.source_problems()
+    shop.source("""drop table report; create table report(id int primary key, email text);
+        insert into report values (2, 'private-2')""")
+    shop.expect("select id, email from shop.report", (2, "****"))
+    shop.reports("the new table shop.report gets the column rules of shop.users")
 
 
 main()

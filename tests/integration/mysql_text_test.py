@@ -231,15 +231,17 @@ def columns_with_one_adjusted_name_are_a_problem(shop):
 
 @scenario
 def defaults_in_schemas_are_those_of_debezium(shop):
-    shop.source("""create table t(at timestamp(3) default current_timestamp(3),
-        fixed timestamp(3) default '2001-01-01', name varbinary(4) default 'ab',
-        primary key (at, fixed, name)); insert into t values ()""")
+    shop.source(r"""set time_zone = '+09:00';
+        create table t(at timestamp(3) default current_timestamp(3),
+            fixed timestamp(3) default '2001-01-01', name varbinary(4) default 'ab',
+            cut varbinary(4) default 'a\0b', primary key (at, fixed, name, cut));
+        insert into t values ()""")
     shop.capture = {"format": "debezium", "key_converter": "json_schema"}
     shop.run()
     shop.await_events("t", 1)
     record = next(iter(read_to_end(shop.weir.address, "shop.shop.t", 1)))
     found = [each.get("default") for each in json.loads(record.key())["schema"]["fields"]]
-    assert found[::2] == ["1970-01-01T00:00:00Z", "YWI="] and found[1].endswith(".000Z"), found
+    assert found == ["1970-01-01T00:00:00Z", "2000-12-31T15:00:00.000Z", "YWI=", None], found
 
 
 @scenario

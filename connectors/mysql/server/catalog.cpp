@@ -45,6 +45,39 @@ result<> read_key(session& server, const table_name& name, std::vector<std::stri
     return {};
 }
 
+// MySQL's catalog has a TIMESTAMP in the time zone of the session that created the table, and ends
+// binary data at a zero byte.
+result<> correct_defaults(session& server, const table_name& name, table_definition& table) {
+    const auto is_doubtful = [](const column_definition& each) {
+        return each.initial &&
+               (each.kind == column_kind::binary ||
+                (each.kind == column_kind::timestamp && each.initial != now_default));
+    };
+    if (server.is_mariadb() || std::ranges::none_of(table.columns, is_doubtful)) return {};
+    const auto rows = server.query("SHOW CREATE TABLE " + quoted_name(name));
+    if (!rows) return rows.error().code == server_code::table_denied ? result<>() : pass(rows);
+    if (rows->empty()) return {};
+    token_reader tokens(rows->front()[1], 0, name.database);
+    auto column = table.columns.end();
+    while (!tokens.at_end()) {
+        const bool begins_item =
+            tokens.depth() == 0 ? tokens.is("(") : tokens.depth() == 1 && tokens.is(",");
+        const bool is_default = tokens.depth() == 1 && tokens.is("default");
+        tokens.take();
+        const auto& next = tokens.peek();
+        if (begins_item)
+            column = std::ranges::find(table.columns, next.text, &column_definition::name);
+        if (!is_default || next.is != token_reader::kind::string || column == table.columns.end() ||
+            !is_doubtful(*column))
+            continue;
+        if (column->kind == column_kind::timestamp)
+            column->initial = parse_default(*column, next.text, default_form::value);
+        else if (next.text.contains('\0'))
+            column->initial = "0x" + base::to_hex(next.text);
+    }
+    return {};
+}
+
 // These engines show rows that are stored elsewhere.
 bool is_foreign_engine(const std::string& engine) {
     constexpr std::string_view engines[] = {"federated", "connect", "spider", "sphinx", "oqgraph"};
@@ -124,6 +157,7 @@ result<described_table> describe_table(session& server, const table_name& name) 
         if (row[7] == "PRI") marked.push_back(row[0]);
     }
     if (auto keyed = read_key(server, name, std::move(marked), out); !keyed) return pass(keyed);
+    if (auto done = correct_defaults(server, name, out.definition); !done) return pass(done);
     // With such a collation, MariaDB's index sorts a CHAR with its padding, but comparisons ignore
     // that. A prefix of the whole length makes the server sort as it compares.
     for (std::size_t part = 0; part < out.prefixes.size(); ++part) {

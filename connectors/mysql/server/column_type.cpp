@@ -100,7 +100,7 @@ std::optional<std::string> parse_default(const column_definition& column, std::s
     const bool is_instant =
         column.kind == column_kind::datetime || column.kind == column_kind::timestamp;
     if (is_instant && base::lower(text).starts_with("current_timestamp"))
-        return "1970-01-01 00:00:00";
+        return std::string(now_default);
     if (form == default_form::expression) return std::nullopt;
     auto value = form == default_form::sql ? constant_of(text) : std::string(text);
     if (!value) return std::nullopt;

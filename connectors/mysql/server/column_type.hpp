@@ -17,6 +17,8 @@ enum class default_form : std::uint8_t {
     expression,  // any other of MySQL
     sql,         // MariaDB's constant or expression
 };
+// Debezium's default for CURRENT_TIMESTAMP.
+inline constexpr std::string_view now_default = "1970-01-01 00:00:00";
 // The default that Debezium's schema has, as a cell's text.
 std::optional<std::string> parse_default(const column_definition& column, std::string_view text,
                                          default_form form);

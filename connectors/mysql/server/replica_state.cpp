@@ -121,6 +121,12 @@ result<> read_galera_facts(session& server, replica_state& into) {
                          " is not in the primary component of its Galera cluster, so it gets no "
                          "changes";
     }
+    // The addresses may all be AUTO. Not every user may read this table.
+    if (const auto members =
+            server.query("SELECT node_uuid FROM mysql.wsrep_cluster_members ORDER BY 1")) {
+        for (const auto& row : *members)
+            into.galera_view += row[0];
+    }
     return {};
 }
 

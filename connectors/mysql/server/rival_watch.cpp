@@ -8,24 +8,30 @@ namespace {
 constexpr std::int64_t check_every_us = 5'000'000;
 constexpr std::chrono::seconds rival_timeout{5};
 
-// The server is up, but denies the user, its host or the database, or has locked the account.
+// Otherwise the server is unreachable, busy, starting, stopping or offline, which may pass.
 bool is_refused_login(const error& failure) {
-    constexpr unsigned codes[] = {1044, 1045, 1130, 1698, 3118, 4151};
-    return std::ranges::count(codes, failure.code) > 0;
+    constexpr unsigned passing_codes[] = {1040, 1047, 1053, 1927, 2002,
+                                          2003, 2005, 2006, 2013, 3032};
+    return std::ranges::count(passing_codes, failure.code) == 0;
+}
+
+// All nodes of a Galera cluster have the same rows, whatever their GTIDs.
+bool is_in_same_cluster(const server_facts& known, const server_facts& other) {
+    return other.is_galera() && other.replica.galera_view == known.replica.galera_view;
 }
 
 std::optional<rival> find_rival(const connection_settings& login, const server_address& host,
                                 const server_facts& known) {
     const auto fingerprint = known.fingerprint;
     const auto opened = session::open(login, host, rival_timeout);
-    if (!opened && is_refused_login(opened.error())) return rival{host.text(), pass(opened)};
-    if (!opened || is_read_only(**opened).value_or(true)) return std::nullopt;
+    // With an expired password, MariaDB accepts the login and refuses the queries.
+    const auto refuses_writes = opened ? is_read_only(**opened) : pass(opened);
+    if (!refuses_writes && is_refused_login(refuses_writes.error()))
+        return rival{host.text(), pass(refuses_writes)};
+    if (refuses_writes.value_or(true)) return std::nullopt;
     if (read_fingerprint(**opened).value_or(fingerprint) == fingerprint) return std::nullopt;
     auto facts = read_server_facts(**opened);
-    if (!facts) return std::nullopt;
-    // All nodes of a Galera cluster have the same rows, whatever their GTIDs.
-    if (facts->is_galera() && facts->replica.galera_view == known.replica.galera_view)
-        return std::nullopt;
+    if (!facts || is_in_same_cluster(known, *facts)) return std::nullopt;
     return rival{host.text(), std::move(*facts)};
 }
 
@@ -48,9 +54,11 @@ result<std::string> conflict_of(const rival& other, session& current) {
                other.facts.error().text;
     const auto known = read_server_facts(current);
     if (!known) return pass(known);
-    // Two servers with one id give the same GTIDs to different transactions.
+    if (is_in_same_cluster(*known, *other.facts)) return "";
+    // Two servers with one id give the same GTIDs to different transactions. So do the halves of a
+    // split Galera cluster.
     const bool are_comparable = known->has_gtids() && other.facts->can_see_binlog &&
-                                known->identity() != other.facts->identity();
+                                known->gtid_origin() != other.facts->gtid_origin();
     const bool has_all = are_comparable && known->has_transactions_of(*other.facts);
     // Without GTIDs, nothing shows whether a replica has transactions of its own.
     if (has_all || (!known->has_gtids() && other.facts->replica.is_receiving)) return "";

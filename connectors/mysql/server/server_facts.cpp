@@ -107,7 +107,7 @@ bool server_facts::has_file(const std::string& name) const {
 
 // The nodes of a Galera cluster often share their server_id.
 std::string server_facts::identity() const {
-    std::string out(variable(is_mariadb ? "server_id" : "server_uuid"));
+    std::string out(gtid_origin());
     if (is_mariadb && is_galera()) out.append("/").append(variable("wsrep_node_name"));
     return out;
 }

@@ -49,6 +49,10 @@ struct server_facts {
     // By binlog_do_db or binlog_ignore_db.
     bool hides_database(std::string_view name) const;
     bool has_file(const std::string& name) const;
+    // What its own GTIDs name as their server.
+    std::string_view gtid_origin() const {
+        return variable(is_mariadb ? "server_id" : "server_uuid");
+    }
     // MySQL's server_uuid, or MariaDB's server_id with the name of a Galera node.
     std::string identity() const;
 };

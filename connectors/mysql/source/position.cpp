@@ -113,6 +113,20 @@ table_name name_in(const tree& json) {
     return {std::string(json["database"].string()), std::string(json["table"].string())};
 }
 
+std::vector<table_name> names_in(const tree& json) {
+    std::vector<table_name> out;
+    for (const auto& each : json.items())
+        out.push_back(name_in(each));
+    return out;
+}
+
+tree json_of(const std::vector<table_name>& names) {
+    auto out = tree::array();
+    for (const auto& each : names)
+        out.push_back(tree::object({{"database", each.database}, {"table", each.table}}));
+    return out;
+}
+
 cascading_key key_in(const tree& json) {
     return {std::string(json["name"].string()),
             texts_of(json["columns"]),
@@ -161,9 +175,10 @@ bool read_table(const tree& partition, const tree& json, table_state& into) {
                     .may_be_renamed = json["may_be_renamed"].is_true()},
             .last_number = number_of<std::int16_t>(json["last_number"]),
             .former_columns = texts_of(json["former_columns"]),
+            .table_aliases = names_in(json["table_aliases"]),
             .hidden_columns = texts_of(json["hidden_columns"]),
             .clear_columns = texts_of(json["clear_columns"]),
-            .may_miss_cascades = json["unread_keys"].is_true(),
+            .unread_keys = names_in(json["unread_keys"]),
             .invalid_dates = texts_of(json["invalid_dates"]),
             .safe_shadow = std::string(json["safe_shadow"].string()),
             .key_values = {.has_zero = json["zero_key"].is_true(),
@@ -185,8 +200,6 @@ bool read_table(const tree& partition, const tree& json, table_state& into) {
         into.numbers[name] = number_of<std::int16_t>(number);
     for (const auto& [name, aliases] : json["column_aliases"].members())
         into.column_aliases[name] = texts_of(aliases);
-    for (const auto& each : json["table_aliases"].items())
-        into.table_aliases.push_back(name_in(each));
     for (const auto& each : json["foreign_keys"].items())
         into.foreign_keys.push_back(key_in(each));
     if (json["definition"].is_object() &&
@@ -259,7 +272,7 @@ std::string offset_of(const table_state& table) {
                              {"skipped", table.skipped},
                              {"filter_digest", table.filter_digest},
                              {"skipped_rows", table.has_skipped_rows},
-                             {"unread_keys", table.may_miss_cascades},
+                             {"unread_keys", json_of(table.unread_keys)},
                              {"definitions", table.definition_count},
                              {"difference", table.difference},
                              {"extra_rows", table.has_extra_rows}});
@@ -272,10 +285,7 @@ std::string offset_of(const table_state& table) {
     for (const auto& [name, aliases] : table.column_aliases)
         columns.set(name, tree::array_of(aliases));
     out.set("column_aliases", std::move(columns));
-    auto tables = tree::array();
-    for (const auto& each : table.table_aliases)
-        tables.push_back(tree::object({{"database", each.database}, {"table", each.table}}));
-    out.set("table_aliases", std::move(tables));
+    out.set("table_aliases", json_of(table.table_aliases));
     auto keys = tree::array();
     for (const auto& each : table.foreign_keys)
         keys.push_back(json_of(each));

@@ -108,7 +108,7 @@ result<> stream_run::watch_grants() {
     for (const auto& each : *captured) {
         if (task_.listed_tables.contains(each.name)) continue;
         const auto* table = task_.tables.find(each.name);
-        if (table == nullptr || table->may_miss_cascades || !task_.grant_problem.empty())
+        if (table == nullptr || !table->unread_keys.empty() || !task_.grant_problem.empty())
             return fail("table " + each.name.text() + " has become visible", error_kind::temporary);
     }
     return {};

@@ -66,17 +66,27 @@ void cascade_watch::add_descendants(const table_name& parent, std::set<table_nam
         into.insert(each.table);
 }
 
-// A grant ends the problem, but does not bring back the cascades that were missed until then.
+// Neither a grant nor a dropped key brings back the cascades that were missed until then.
 void cascade_watch::follow_unreadable_keys() {
-    auto affected = task_.facts.logs_cascades() ? std::set<table_name>() : graph_.unreadable();
-    if (!std::exchange(may_miss_cascades_, !affected.empty()) && affected.empty()) return;
-    for (const auto& each : std::set(affected))
+    std::map<table_name, std::vector<table_name>> causes;
+    for (const auto& each :
+         task_.facts.logs_cascades() ? std::set<table_name>() : graph_.unreadable()) {
+        std::set<table_name> affected = {each};
         add_descendants(each, affected);
+        for (const auto& name : affected)
+            causes[name].push_back(each);
+    }
+    if (!std::exchange(has_unread_keys_, !causes.empty()) && causes.empty()) return;
     for (auto& [name, table] : task_.tables.all()) {
-        if (!table.is_present || table.may_miss_cascades == affected.contains(name)) continue;
-        table.may_miss_cascades = !table.may_miss_cascades;
+        if (!table.is_present || table.unread_keys == causes[name]) continue;
+        const auto hid_cascades = [&](const table_name& each) {
+            if (std::ranges::count(table.unread_keys, each) > 0) return false;
+            const auto keys = read_cascades(*task_.server, each);
+            return !keys || !keys->empty();
+        };
+        const auto former = std::exchange(table.unread_keys, causes[name]);
         task_.tables.note_change(table);
-        if (!table.may_miss_cascades && table.has_records && graph_.keys().contains(name))
+        if (table.has_records && std::ranges::any_of(former, hid_cascades))
             events_.repair(table, row_effect::replaces_rows,
                            "may have changed by foreign keys that the user could not read");
     }
@@ -183,7 +193,7 @@ result<> cascade_watch::load() {
     // The catalog does not list a child that the user may no longer read.
     std::vector<table_name> unlisted;
     for (const auto& [name, table] : task_.tables.all()) {
-        const bool may_be_child = !table.foreign_keys.empty() || table.may_miss_cascades;
+        const bool may_be_child = !table.foreign_keys.empty() || !table.unread_keys.empty();
         if (table.is_present && may_be_child && !graph_.keys().contains(name))
             unlisted.push_back(name);
     }

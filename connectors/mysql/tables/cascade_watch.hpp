@@ -52,7 +52,7 @@ class cascade_watch {
     table_events& events_;
     cascade_graph graph_;
     std::map<table_name, catalog_keys> unsettled_;  // the graph has more keys of these tables
-    bool may_miss_cascades_ = true;                 // some table may have that flag
+    bool has_unread_keys_ = true;                   // some table may have them
 };
 
 }  // namespace weir::connectors::mysql

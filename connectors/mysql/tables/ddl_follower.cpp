@@ -27,13 +27,25 @@ void follow_hidden_columns(table_state& table, const statement& parsed) {
     }
 }
 
-// Whether a rule hides a column of this name in the table, also by an alias.
-bool hides(const cdc::column_rules& rules, const table_state& table, const std::string& column) {
+enum class concealment : std::uint8_t { none, truncated, replaced };
+
+// What the rules do to a column of this name in the table, also by an alias.
+concealment concealment_of(const cdc::column_rules& rules, const table_state& table,
+                           const std::string& column) {
     cdc::relation only = {.schema = table.name.database, .table = table.name.table};
     only.columns.push_back({column});
     add_aliases(table, only);
-    return rules.excludes(only, only.columns.front()) ||
-           rules.change_of(only, only.columns.front()) != nullptr;
+    if (rules.excludes(only, only.columns.front())) return concealment::replaced;
+    const auto* change = rules.change_of(only, only.columns.front());
+    if (change == nullptr) return concealment::none;
+    return change->is == cdc::column_change::kind::truncate ? concealment::truncated
+                                                            : concealment::replaced;
+}
+
+// The columns of a table are unknown until the snapshot or a change reaches it.
+bool may_have_hidden(const table_state& table, const std::string& column) {
+    const auto is_same = [&](const auto& each) { return base::equals_ignoring_case(each, column); };
+    return !table.definition || std::ranges::any_of(table.hidden_columns, is_same);
 }
 
 }  // namespace
@@ -211,20 +223,28 @@ void ddl_follower::add_unannounced(table_state& table, const table_definition& d
 
 // The binlog omits the query, so only the columns' names show what it may have copied.
 void ddl_follower::hide_copied_columns(table_state& table, const table_definition& definition) {
+    if (!task_.settings.has_column_rules()) return;
     const auto& rules = task_.settings.events.columns;
     for (const auto& [name, former] : task_.tables.all()) {
-        if (!former.is_present || former.hidden_columns.empty()) continue;
+        if (!former.is_present) continue;
         for (const auto& each : definition.columns) {
-            const auto is_same = [&](const std::string& hidden) {
-                return base::equals_ignoring_case(hidden, each.name);
-            };
-            if (std::ranges::none_of(former.hidden_columns, is_same)) continue;
-            if (hides(rules, table, each.name)) continue;
+            if (!may_have_hidden(former, each.name) ||
+                concealment_of(rules, former, each.name) <= concealment_of(rules, table, each.name))
+                continue;
             inherit_names(former, table);
             task_.note_doubt("table " + table.name.text() +
                              " was created by a query and may have the values of " + name.text() +
                              "." + each.name + ", so it gets the column rules of that table");
         }
+    }
+}
+
+// A new table may be the restored copy of another one, or may only have the name of such a copy.
+void ddl_follower::note_kept_rules(const table_state& table) {
+    for (const auto& each : table.table_aliases) {
+        if (table.hidden_columns.empty() || task_.tables.find(each) == nullptr) continue;
+        task_.note_doubt("the new table " + table.name.text() + " gets the column rules of " +
+                         each.text() + ", because an earlier table of its name had them");
     }
 }
 
@@ -234,7 +254,9 @@ void ddl_follower::note_clear_values(const table_state& table, const std::string
     const auto& rules = task_.settings.events.columns;
     const table_state next = {.name = {renamed.schema, renamed.table}};
     if (!table.has_records && !table.was_truncated) return;
-    if (hides(rules, table, column) || !hides(rules, next, renamed.column)) return;
+    if (concealment_of(rules, table, column) != concealment::none ||
+        concealment_of(rules, next, renamed.column) == concealment::none)
+        return;
     task_.note_doubt("a rule hides " + next.name.text() + "." + renamed.column +
                      ", but earlier records have its values in clear as " + table.name.text() +
                      "." + column + "; to remove them, delete that topic and reset the source");
@@ -274,6 +296,7 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
         // A takeover has assumed records for each table of the catalog, which is ahead.
         if (table.is_present && !table.definition && !parsed.may_replace) table.has_records = false;
         events_.renew(table, read_kind::definition);
+        if (model == nullptr) note_kept_rules(table);
         table.hidden_columns.clear();
         if (model != nullptr) keep_rules(*model, name);
     } else if (model != nullptr && model != &table && !table.definition &&

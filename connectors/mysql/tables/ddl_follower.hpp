@@ -33,6 +33,7 @@ class ddl_follower {
     void rename(const statement& parsed);
     void take_name(const table_name& name, const table_state& former);
     void keep_rules(const table_state& former, const table_name& name);
+    void note_kept_rules(const table_state& table);
     void note_clear_values(const table_state& table, const std::string& column,
                            const cdc::column_name& renamed);
     void vacate(const table_name& name, std::string_view cause);

@@ -62,7 +62,8 @@ struct table_state {
     std::vector<std::string> hidden_columns = {};
     std::vector<std::string> clear_columns = {};  // in lower case; empty if none is hidden
     std::vector<cascading_key> foreign_keys = {};
-    bool may_miss_cascades = false;  // the user may not read its keys, or those of an ancestor
+    // This table and its ancestors, as far as the user may not read their foreign keys.
+    std::vector<table_name> unread_keys = {};
     std::vector<std::string> invalid_dates = {};  // NOT NULL columns that had one
     std::string safe_shadow = {};  // the table of an online schema change that keeps all rows
     key_marks key_values = {};

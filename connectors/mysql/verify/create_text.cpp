@@ -5,7 +5,6 @@
 #include "base/text/ascii.hpp"
 #include "base/text/lists.hpp"
 #include "base/text/numbers.hpp"
-#include "connectors/mysql/server/column_type.hpp"
 
 namespace weir::connectors::mysql::verify {
 namespace {
@@ -93,11 +92,6 @@ class create_reader {
         }
         if (column.kind == column_kind::binary && is_plain_string(tokens_.peek()))
             into.set("default", "\\x" + base::to_hex(tokens_.peek().text));
-        // The catalog has a TIMESTAMP in the time zone of the session that created the table.
-        else if (column.kind == column_kind::timestamp && is_plain_string(tokens_.peek()) &&
-                 column.initial)
-            into.set("default", parse_default(column, tokens_.peek().text, default_form::value)
-                                    .value_or(*column.initial));
         else if (has_certain_default(column) && !tokens_.is("("))
             into.set("default", *column.initial);
         else
