@@ -109,6 +109,30 @@ def cutover_names_what_postgres_does_differently(shop):
 
 
 @full_scenario
+def cutover_finds_types_and_defaults_that_have_changed(shop):
+    shop.source("""create table t(id int primary key, lang varchar(5) default 'it''s',
+        price decimal(6, 2) default 1.5, at datetime(3) default '2020-01-01', n int default -1,
+        made timestamp default current_timestamp, flag bit(2) default 1, spare int);
+        insert into t(id) values (1)""")
+    shop.start_copy(**{"schema.evolution": "basic"})
+    shop.expect("select id from shop.t", 1)
+    verb(shop, "cutover", 0)
+    assert "shop.t: note: column" not in verb(shop, "cutover", 0)
+    shop.source("""alter table t modify id bigint, modify lang varchar(16) default 'de',
+        modify price decimal(10, 4) default 1.5, alter n drop default, drop spare""")
+    shop.until(lambda: len(shop.events("t")) == 2, "the table was read again")
+    text = verb(shop, "cutover", 1)
+    for each in ("numeric(6,2), which rounds the source's numeric(10,4)", "and in the source 'de'",
+                 "id has the type integer, and in the source bigint", "spare is only in the copy",
+                 "n has the default '-1'::integer only in the copy"):
+        assert each in text, (each, text)
+    shop.target("".join(line.partition("in the target, run: ")[2] for line in text.splitlines()))
+    shop.source("update t set price = 2")
+    assert "has the type" not in verb(shop, "cutover", 0)
+    assert shop.target("insert into shop.t(id) values (5000000000) returning lang") == [("de",)]
+
+
+@full_scenario
 def cutover_keeps_the_moment_of_a_default_and_skips_views(shop):
     shop.source("""set time_zone = '+09:00'; create table terms(id int primary key,
         ends timestamp(3) not null default '2030-01-01 00:00:00.5'); set time_zone = '+00:00';

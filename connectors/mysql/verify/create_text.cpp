@@ -5,6 +5,7 @@
 #include "base/text/ascii.hpp"
 #include "base/text/lists.hpp"
 #include "base/text/numbers.hpp"
+#include "connectors/mysql/values/relation_of.hpp"
 
 namespace weir::connectors::mysql::verify {
 namespace {
@@ -102,7 +103,9 @@ class create_reader {
         const auto name = tokens_.take().text;
         const auto column = std::ranges::find(table_.columns, name, &column_definition::name);
         if (column == table_.columns.end()) return;
-        auto out = tree::object({{"name", name}, {"is_required", !column->is_nullable}});
+        auto out = tree::object({{"name", name},
+                                 {"type", exact_type_name(*column)},
+                                 {"is_required", !column->is_nullable}});
         while (!is_at_item_end()) {
             // Parentheses hold a size, labels or an expression.
             if (tokens_.depth() > 1) {

@@ -66,28 +66,6 @@ bool is_text(std::string_view type) {
            type.ends_with("citext");
 }
 
-bool rounds(const target_column& column, std::string_view type) {
-    type = element_of(type);
-    const auto stored = element_of(column.cast_type);
-    if (stored == "name") return is_text(type);
-    if (column.family == type_family::jsonb) return type == "json";
-    if (!may_round(column)) return false;
-    const bool loses_zone = column.cast_type.contains("without") && type.contains("with time zone");
-    if (column.family == type_family::time && (loses_zone || type.starts_with("timestamp")))
-        return true;
-    if (column.family == type_family::date) return type.starts_with("timestamp");
-    const bool is_decimal = type.starts_with("numeric");
-    const bool is_long = is_decimal || type == "bigint";
-    if (stored == "real") return is_long || type == "integer" || type == "double precision";
-    if (stored == "double precision") return is_long;
-    const bool has_fraction = is_decimal || type == "real" || type == "double precision" ||
-                              type.starts_with("time") || type.starts_with("interval");
-    // Times end at microseconds.
-    const auto finest =
-        column.family == type_family::decimal ? digits_of(type) : std::min(digits_of(type), 6);
-    return has_fraction && finest > digits_of(column.base_type);
-}
-
 // Whether the column changes the values of `now`, which has a text type.
 bool alters_text(const target_column& column, const outline_column& earlier,
                  const outline_column& now, bool is_exact) {
@@ -121,6 +99,40 @@ bool is_hashed_by_parent(const table_outline& outline, const std::string& column
 }
 
 }  // namespace
+
+bool widens(std::pair<std::string_view, std::string_view> types) {
+    constexpr std::string_view numbers[] = {"smallint", "integer", "bigint", "numeric"};
+    const auto [from, to] = types;
+    if (from.ends_with("[]") && to.ends_with("[]"))
+        return widens({from.substr(0, from.size() - 2), to.substr(0, to.size() - 2)});
+    const auto* wide = std::ranges::find(numbers, to);
+    return (wide != std::end(numbers) && std::ranges::find(numbers, from) < wide) ||
+           ((from == "real" || from == "smallint" || from == "integer") &&
+            to == "double precision") ||
+           to == "text";
+}
+
+bool rounds(const target_column& column, std::string_view type) {
+    type = element_of(type);
+    const auto stored = element_of(column.cast_type);
+    if (stored == "name") return is_text(type);
+    if (column.family == type_family::jsonb) return type == "json";
+    if (!may_round(column)) return false;
+    const bool loses_zone = column.cast_type.contains("without") && type.contains("with time zone");
+    if (column.family == type_family::time && (loses_zone || type.starts_with("timestamp")))
+        return true;
+    if (column.family == type_family::date) return type.starts_with("timestamp");
+    const bool is_decimal = type.starts_with("numeric");
+    const bool is_long = is_decimal || type == "bigint";
+    if (stored == "real") return is_long || type == "integer" || type == "double precision";
+    if (stored == "double precision") return is_long;
+    const bool has_fraction = is_decimal || type == "real" || type == "double precision" ||
+                              type.starts_with("time") || type.starts_with("interval");
+    // Times end at microseconds.
+    const auto finest =
+        column.family == type_family::decimal ? digits_of(type) : std::min(digits_of(type), 6);
+    return has_fraction && finest > digits_of(column.base_type);
+}
 
 std::vector<std::string> cautions_of(const target_table* table, const table_outline* source,
                                      const sink_options& options) {

@@ -11,6 +11,11 @@ inline bool may_name_large_object(std::string_view type) {
     return type == "oid" || type == "lo" || type.ends_with(".lo");
 }
 
+// Whether each value of the first type keeps its meaning in the second.
+bool widens(std::pair<std::string_view, std::string_view> types);
+// Whether the column may round a value of this type.
+bool rounds(const target_column& column, std::string_view type);
+
 // Warnings. `table` is null if it does not exist; `source` is null for records that are no events.
 std::vector<std::string> cautions_of(const target_table* table, const table_outline* source,
                                      const sink_options& options);

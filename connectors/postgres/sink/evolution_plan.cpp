@@ -10,19 +10,6 @@
 namespace weir::connectors::postgres {
 namespace {
 
-// Whether each value of the first type keeps its meaning in the second.
-bool widens(std::pair<std::string_view, std::string_view> types) {
-    constexpr std::string_view numbers[] = {"smallint", "integer", "bigint", "numeric"};
-    const auto [from, to] = types;
-    if (from.ends_with("[]") && to.ends_with("[]"))
-        return widens({from.substr(0, from.size() - 2), to.substr(0, to.size() - 2)});
-    const auto* wide = std::ranges::find(numbers, to);
-    return (wide != std::end(numbers) && std::ranges::find(numbers, from) < wide) ||
-           ((from == "real" || from == "smallint" || from == "integer") &&
-            to == "double precision") ||
-           to == "text";
-}
-
 // The expression that converts a stored value for records without exact types.
 std::string coarse_cast(const target_column& stored, const std::string& quoted,
                         const std::string& type) {

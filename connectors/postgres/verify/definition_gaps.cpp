@@ -1,8 +1,10 @@
 #include "connectors/postgres/verify/definition_gaps.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include "base/text/lists.hpp"
+#include "connectors/postgres/sink/cautions.hpp"
 
 namespace weir::connectors::postgres::verify {
 namespace {
@@ -18,6 +20,25 @@ std::string current_time_sql(std::string_view type) {
     return "CURRENT_TIMESTAMP";
 }
 
+std::string without_modifier(std::string type) {
+    const auto open = type.find('(');
+    if (open != std::string::npos) type.erase(open, type.find(')') - open + 1);
+    return type;
+}
+
+// Takes a default as Postgres shows it, such as 1.5 or 'a'::text. Nothing for an expression.
+std::optional<std::string> constant_in(std::string_view sql) {
+    const bool is_number = sql.find_first_not_of("0123456789.") == std::string_view::npos;
+    if (is_number || sql == "true" || sql == "false") return std::string(sql);
+    if (!sql.starts_with('\'')) return std::nullopt;
+    std::string out;
+    for (std::size_t at = 1; at < sql.size(); ++at) {
+        if (sql[at] == '\'' && !sql.substr(++at).starts_with('\'')) break;
+        out += sql[at];
+    }
+    return out;
+}
+
 class gap_finder {
   public:
     using tree = base::json::value;
@@ -29,6 +50,7 @@ class gap_finder {
     std::vector<definition_gap> run(const tree& source) {
         for (const auto& each : source["columns"].items())
             compare_column(each);
+        list_extra_columns(source["columns"]);
         for (const auto& each : source["indexes"].items())
             compare_index(each);
         for (const auto& each : source["foreign_keys"].items())
@@ -54,21 +76,68 @@ class gap_finder {
         if (source["is_required"].is_true() && !copy->is_required)
             out_.push_back({remedy::optional, "column " + name + " is NOT NULL only in the source",
                             alter + " SET NOT NULL;"});
+        compare_type(std::string(source["type"].string()), *copy);
         if (source["next_value"].is_string())
             return add_counter(*copy, std::string(source["next_value"].string()));
-        if (copy->has_default) return;
-        if (source["expression"].is_string()) {
+        if (!source["expression"].is_string()) return compare_default(source, *copy);
+        if (!copy->has_default)
             out_.push_back({remedy::required, "column " + name + " lacks the source's " +
                                                   std::string(source["expression"].string()) +
                                                   "; write it for Postgres"});
+    }
+
+    // The rows may be equal so far. Postgres refuses a value that is too large, but rounds others.
+    void compare_type(const std::string& type, const copy_definition::column& copy) {
+        const auto plain = without_modifier(type);
+        if (type.empty() || type == copy.type || plain == copy.type) return;
+        const auto index = copy_.stored.index_of(copy.name);
+        const bool is_rounded = index && rounds(copy_.stored.columns[*index], type);
+        if (!is_rounded && widens({plain, copy.type})) return;
+        const bool is_same_kind =
+            plain == "text" ? copy.type.starts_with("character")
+                            : plain == without_modifier(copy.type) || widens({copy.type, plain});
+        const auto sql =
+            alter_ + "ALTER " + connection::identifier(copy.name) + " TYPE " + type + ";";
+        out_.push_back({is_rounded ? remedy::required : remedy::optional,
+                        "column " + copy.name + " has the type " + copy.type +
+                            (is_rounded ? ", which rounds the source's " : ", and in the source ") +
+                            type,
+                        is_rounded || is_same_kind ? sql : ""});
+    }
+
+    void compare_default(const tree& source, const copy_definition::column& copy) {
+        const auto alter = alter_ + "ALTER " + connection::identifier(copy.name);
+        const auto present = "column " + copy.name + " has the default " + copy.default_sql;
+        const bool is_now = source["defaults_to_now"].is_true();
+        if (!is_now && !source["default"].is_string()) {
+            if (!copy.default_sql.empty())
+                out_.push_back({remedy::optional, present + " only in the copy"});
             return;
         }
-        if (!source["default"].is_string() && !source["defaults_to_now"].is_true()) return;
-        const auto value = source["default"].is_string()
-                               ? connection::literal(source["default"].string())
-                               : current_time_sql(copy->type);
-        out_.push_back({remedy::automatic, "give column " + name + " the default " + value,
-                        alter + " SET DEFAULT " + value + ";"});
+        const std::string text(source["default"].string());
+        const auto value = is_now ? current_time_sql(copy.type) : connection::literal(text);
+        const auto sql = alter + " SET DEFAULT " + value + ";";
+        if (!copy.has_default)
+            out_.push_back(
+                {remedy::automatic, "give column " + copy.name + " the default " + value, sql});
+        if (copy.default_sql.empty()) return;
+        const auto constant = constant_in(copy.default_sql);
+        const bool is_same =
+            is_now ? !constant
+                   : constant &&
+                         (*constant == text || copy_.is_same_value(copy.type, {*constant, text}));
+        if (!is_same)
+            out_.push_back({remedy::required, present + ", and in the source " + value, sql});
+    }
+
+    void list_extra_columns(const tree& columns) {
+        std::set<std::string> names;
+        for (const auto& each : columns.items())
+            names.insert(names_.of_column(each["name"].string()));
+        for (const auto& each : copy_.columns) {
+            if (!names.contains(each.name))
+                out_.push_back({remedy::optional, "column " + each.name + " is only in the copy"});
+        }
     }
 
     void add_counter(const copy_definition::column& copy, const std::string& next) {

@@ -7,6 +7,7 @@
 
 #include "base/json/value.hpp"
 #include "connectors/postgres/sink/options.hpp"
+#include "connectors/postgres/sink/target_table.hpp"
 
 namespace weir::connectors::postgres::verify {
 
@@ -17,6 +18,7 @@ struct copy_definition {
         std::string sequence = {};  // that it owns or has in its default, as SQL
         bool has_default = false;   // also if it is generated, or an identity
         bool is_required = false;
+        std::string default_sql = {};  // empty if it is generated
     };
     struct index {
         std::vector<std::string> columns;
@@ -27,6 +29,10 @@ struct copy_definition {
     std::vector<column> columns = {};
     std::vector<index> indexes = {};
     std::vector<std::vector<std::string>> foreign_keys = {};  // their referring columns
+    target_table stored = {};
+    // Whether two input texts are the same value of the type.
+    std::function<bool(const std::string& type, const std::pair<std::string, std::string>& texts)>
+        is_same_value = {};
 };
 
 struct definition_gap {

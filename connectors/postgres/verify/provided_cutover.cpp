@@ -13,6 +13,8 @@ namespace {
 constexpr auto copy_columns_query = R"(
 SELECT attname, format_type(atttypid, atttypmod) AS type, attnotnull,
   atthasdef OR attidentity <> '' AS has_default,
+  (SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef
+    WHERE adrelid = attrelid AND adnum = attnum AND attgenerated = '') AS default_sql,
   coalesce((SELECT refobjid::regclass::text FROM pg_attrdef d JOIN pg_depend ON objid = d.oid
     AND classid = 'pg_attrdef'::regclass JOIN pg_sequence ON seqrelid = refobjid
     WHERE adrelid = attrelid AND adnum = attnum LIMIT 1),
@@ -61,13 +63,21 @@ database_result<copy_definition> provided_cutover::read_copy(const target_name& 
     const auto columns = servers_.copy.query(copy_columns_query, {name.quoted()});
     const auto keys = columns ? servers_.copy.query(copy_keys_query, {name.quoted()}) : columns;
     if (!keys) return std::unexpected(keys.error());
-    copy_definition out = {.name = name};
+    const auto stored = read_target_table(servers_.copy, name);
+    if (!stored) return std::unexpected(stored.error());
+    copy_definition out = {.name = name, .stored = stored->value_or(target_table())};
+    out.is_same_value = [this](const std::string& type, const auto& texts) {
+        const auto rows = servers_.copy.query("SELECT WHERE $1::" + type + " = $2::" + type,
+                                              {texts.first, texts.second});
+        return rows && !rows->empty();
+    };
     for (const auto& row : *columns) {
         out.columns.push_back({.name = row.string("attname"),
                                .type = row.string("type"),
                                .sequence = row.string("sequence"),
                                .has_default = row.is_true("has_default"),
-                               .is_required = row.is_true("attnotnull")});
+                               .is_required = row.is_true("attnotnull"),
+                               .default_sql = row.string("default_sql")});
     }
     for (const auto& row : *keys) {
         const auto kind = row.letter("kind", 'i');
