@@ -280,4 +280,21 @@ def a_missing_signal_table_is_a_problem(shop):
     shop.until(lambda: not shop.source_problems(), "the problem has ended")
 
 
+@scenario
+def a_restart_empties_the_copy_of_a_memory_table(shop):
+    server = shop.use_own_server()
+    shop.source("create table hot(id int primary key) engine = memory; insert into hot values (1)")
+    shop.start_copy("hot")
+    shop.weir.stop()
+    shop.source("insert into hot values (2)")
+    shop.source.close()
+    server.kill()
+    server.start()
+    shop.source("insert into hot values (3)")
+    shop.run()
+    shop.settle()
+    shop.expect("select id from shop.hot", 3)
+    shop.apply("hot", "insert into hot values (4)")
+
+
 main()

@@ -167,4 +167,17 @@ def the_other_half_of_a_split_galera_cluster_is_a_problem(shop):
     refuses_cutover(shop, "is writable too")
 
 
+@scenario
+def a_rolling_schema_change_is_found_at_the_failover(shop):
+    primary, replica = create_pair(shop)
+    shop.capture = {"dsn": primary.dsn(replica)}
+    shop.start_copy("items")
+    replica.sql("set sql_log_bin = 0; alter table shop.items add z int not null default 7")
+    replica.catch_up(primary)
+    primary.kill()
+    replica.promote()
+    shop.use(replica)
+    shop.equal("items")
+
+
 main()

@@ -165,6 +165,14 @@ result<binlog_place> read_binlog_end(session& server) {
     return binlog_place{file_number(status->front()[0]), offset_of(status->front()[1])};
 }
 
+result<std::int64_t> read_start_time(session& server) {
+    const auto uptime = server.query("SHOW GLOBAL STATUS LIKE 'Uptime'");
+    const auto now = uptime ? server.query("SELECT UNIX_TIMESTAMP()") : uptime;
+    if (!now) return pass(now);
+    return static_cast<std::int64_t>(offset_of(now->front()[0]) -
+                                     (uptime->empty() ? 0 : offset_of(uptime->front()[1])));
+}
+
 result<gtid_set> read_executed_gtids(session& server) {
     const auto rows = server.query("SELECT @@global.gtid_executed");
     return rows ? parsed_gtids(rows->front()[0]) : pass(rows);

@@ -67,6 +67,8 @@ result<> check_identity(session& server, const std::string& identity);
 
 // The end of the binlog, without its GTIDs. Nothing later is visible to a read before this call.
 result<binlog_place> read_binlog_end(session& server);
+// In seconds by the server's clock; never too early.
+result<std::int64_t> read_start_time(session& server);
 // MySQL's gtid_executed.
 result<gtid_set> read_executed_gtids(session& server);
 // The XIDs of the XA transactions that are prepared or still committing, as the binlog names them.

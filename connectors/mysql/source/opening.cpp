@@ -12,6 +12,8 @@
 namespace weir::connectors::mysql {
 namespace {
 
+constexpr std::string_view memory_engine = "MEMORY";
+
 // The table with all columns that the source has known, and their former names.
 cdc::relation known_columns(const table_state& table) {
     cdc::relation out = {.schema = table.name.database, .table = table.name.table};
@@ -110,7 +112,22 @@ result<> opening::connect(const std::optional<error>& gap) {
     if (auto read = read_file_facts(); !read) return read;
     if (is_finished()) return {};
     if (auto checked = check_backlog_rules(task_); !checked) return checked;
+    if (auto read = note_server_change(); !read) return read;
     return choose_position(gap);
+}
+
+result<> opening::note_server_change() {
+    const auto& stored = task_.stored;
+    has_other_server_ = !stored.server.empty() && stored.server != task_.facts.identity();
+    may_have_restarted_ = has_other_server_;
+    // A start begins a new file.
+    if (!stored.reached || has_other_server_ || stored.reached->file == task_.facts.end.file ||
+        std::ranges::count(captured_, memory_engine, &catalog_table::engine) == 0)
+        return {};
+    const auto started = read_start_time(*task_.server);
+    if (!started) return pass(started);
+    may_have_restarted_ = *started >= stored.reached->file_time;
+    return {};
 }
 
 bool opening::is_finished() const {
@@ -301,6 +318,18 @@ void opening::follow_earlier_start(table_state& table) {
     }
 }
 
+void opening::follow_server_change(table_state& table, std::string_view engine) {
+    // A rolling schema change alters each server without its binlog.
+    if (has_other_server_) task_.tables.add_read(table, {read_kind::definition});
+    // MariaDB logs that its start has emptied such a table, but MySQL may not.
+    if (!may_have_restarted_ || task_.facts.is_mariadb || engine != memory_engine) return;
+    events_.repair(table, row_effect::replaces_rows,
+                   "has the engine MEMORY, so a restart of the server may have emptied it");
+    // The changes from before the restart must not follow the truncate event.
+    if (!table.reads.empty() && table.reads.front().is_required())
+        table.reads.front().added_at = task_.facts.end;
+}
+
 void opening::create_writer() {
     auto& settings = task_.settings;
     if (settings.distinct_keys && !settings.events.columns.hiding().empty())
@@ -363,7 +392,10 @@ void opening::survey() {
     for (const auto& each : captured_) {
         auto& table = task_.tables.entry(each.name);
         table.rows_estimate = each.rows_estimate;
-        if (table.is_present) continue;
+        if (table.is_present) {
+            follow_server_change(table, each.engine);
+            continue;
+        }
         const bool reads = !is_takeover && settings.snapshot.reads(each.name);
         if (!reads && !is_takeover && !starts_over_ && table.has_records && !table.is_dropped) {
             events_.resume_unread(table);

@@ -27,6 +27,7 @@ class opening {
     void note_grants(std::span<const finding> found);
     result<> check_findings();
     result<> read_file_facts();
+    result<> note_server_change();
     result<> check_gtid_mode() const;
     result<> check_successor();
     result<> choose_position(const std::optional<error>& gap);
@@ -34,6 +35,7 @@ class opening {
     void create_writer();
     void guess_renames();
     void follow_earlier_start(table_state& table);
+    void follow_server_change(table_state& table, std::string_view engine);
 
     task_state& task_;
     table_events& events_;
@@ -41,7 +43,9 @@ class opening {
     bool is_first_ = true;      // of the task's connections
     bool starts_over_ = false;  // no position was stored
     bool has_skipped_binlog_ = false;
-    std::string lost_changes_;  // why all tables must be read again
+    bool has_other_server_ = false;    // than the stored position
+    bool may_have_restarted_ = false;  // the server, since that position
+    std::string lost_changes_;         // why all tables must be read again
     std::set<std::string> reported_;
 };
 
