@@ -4,6 +4,7 @@
 #include <set>
 
 #include "base/text/lists.hpp"
+#include "base/text/numbers.hpp"
 #include "connectors/postgres/sink/cautions.hpp"
 
 namespace weir::connectors::postgres::verify {
@@ -26,8 +27,10 @@ std::string without_modifier(std::string type) {
     return type;
 }
 
-// Takes a default as Postgres shows it, such as 1.5 or 'a'::text. Nothing for an expression.
+// Takes a default as Postgres shows it, such as 1.5, (0)::bigint or 'a'::text. Nothing for an
+// expression.
 std::optional<std::string> constant_in(std::string_view sql) {
+    if (sql.starts_with('(') && sql.contains(")::")) sql = sql.substr(1, sql.rfind(")::") - 1);
     const bool is_number = sql.find_first_not_of("0123456789.") == std::string_view::npos;
     if (is_number || sql == "true" || sql == "false") return std::string(sql);
     if (!sql.starts_with('\'')) return std::nullopt;
@@ -37,6 +40,27 @@ std::optional<std::string> constant_in(std::string_view sql) {
         out += sql[at];
     }
     return out;
+}
+
+bool is_current_time(std::string_view sql) {
+    const bool is_shifted = sql.contains(" + ") || sql.contains(" - ");
+    return !is_shifted && (sql.contains("now()") || sql.contains("_timestamp()") ||
+                           sql.contains("CURRENT_") || sql.contains("LOCALTIMESTAMP"));
+}
+
+// Unlike the sink's parameters, a program's numbers are rounded to fit an integer column. A short
+// decimal comes back unchanged from a double.
+bool rounds_writes(const target_column& column, const std::string& type) {
+    constexpr int double_digits = 15;
+    const bool is_decimal = type.starts_with("numeric(");
+    if (widens({column.cast_type, "numeric"}))
+        return type == "real" || type == "double precision" ||
+               (is_decimal && !type.ends_with(",0)"));
+    if (is_decimal && column.cast_type == "double precision") {
+        const auto digits = type.substr(type.find('(') + 1, type.find(',') - type.find('(') - 1);
+        return base::parse_number<int>(digits).value_or(0) > double_digits;
+    }
+    return rounds(column, type);
 }
 
 class gap_finder {
@@ -91,7 +115,7 @@ class gap_finder {
         const auto plain = without_modifier(type);
         if (type.empty() || type == copy.type || plain == copy.type) return;
         const auto index = copy_.stored.index_of(copy.name);
-        const bool is_rounded = index && rounds(copy_.stored.columns[*index], type);
+        const bool is_rounded = index && rounds_writes(copy_.stored.columns[*index], type);
         if (!is_rounded && widens({plain, copy.type})) return;
         const bool is_same_kind =
             plain == "text" ? copy.type.starts_with("character")
@@ -103,6 +127,11 @@ class gap_finder {
                             (is_rounded ? ", which rounds the source's " : ", and in the source ") +
                             type,
                         is_rounded || is_same_kind ? sql : ""});
+    }
+
+    std::string cast_type_of(const copy_definition::column& copy) const {
+        const auto index = copy_.stored.index_of(copy.name);
+        return index ? copy_.stored.columns[*index].cast_type : copy.type;
     }
 
     void compare_default(const tree& source, const copy_definition::column& copy) {
@@ -123,9 +152,9 @@ class gap_finder {
         if (copy.default_sql.empty()) return;
         const auto constant = constant_in(copy.default_sql);
         const bool is_same =
-            is_now ? !constant
-                   : constant &&
-                         (*constant == text || copy_.is_same_value(copy.type, {*constant, text}));
+            is_now ? is_current_time(copy.default_sql)
+                   : constant && (*constant == text ||
+                                  copy_.is_same_value(cast_type_of(copy), {*constant, text}));
         if (!is_same)
             out_.push_back({remedy::required, present + ", and in the source " + value, sql});
     }

@@ -72,12 +72,14 @@ database_result<copy_definition> provided_cutover::read_copy(const target_name& 
         return rows && !rows->empty();
     };
     for (const auto& row : *columns) {
+        const auto sql = row.string("default_sql");
+        const bool is_null = sql.starts_with("NULL::");
         out.columns.push_back({.name = row.string("attname"),
                                .type = row.string("type"),
                                .sequence = row.string("sequence"),
-                               .has_default = row.is_true("has_default"),
+                               .has_default = row.is_true("has_default") && !is_null,
                                .is_required = row.is_true("attnotnull"),
-                               .default_sql = row.string("default_sql")});
+                               .default_sql = is_null ? "" : sql});
     }
     for (const auto& row : *keys) {
         const auto kind = row.letter("kind", 'i');

@@ -41,7 +41,7 @@ TEST(create_text, reads_counters_defaults_indexes_and_foreign_keys) {
     EXPECT_TRUE(read["remarks"].items()[0].string().contains("time zone"));
     EXPECT_EQ(read["remarks"].items()[2].string(),
               "the source's unique index start covers only a prefix; in Postgres, create it on "
-              "(substr(c, 1, 10))");
+              "(substr(c, 1, 10), a)");
 }
 
 TEST(table_outline, names_the_columns_that_another_format_reshapes) {

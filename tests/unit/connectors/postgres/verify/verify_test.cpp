@@ -60,5 +60,34 @@ TEST(definition_gaps, keeps_the_defaults_and_sequences_of_the_copy) {
     EXPECT_EQ(gaps[1].needs, definition_gap::remedy::required);
 }
 
+bool is_safe(std::string_view source, copy_definition::column column) {
+    copy_definition copy = {.name = {"s", "t"}};
+    copy.stored.columns.push_back({.name = column.name, .cast_type = column.type});
+    column.has_default = !column.default_sql.empty();
+    copy.columns.push_back(std::move(column));
+    copy.is_same_value = [](const auto&, const auto&) { return false; };
+    const auto gaps = gaps_of(R"({"columns": [{"name": "a", )" + std::string(source) + "}]}", copy);
+    return std::ranges::count(gaps, definition_gap::remedy::required, &definition_gap::needs) == 0;
+}
+
+TEST(definition_gaps, a_column_that_rounds_is_not_safe) {
+    EXPECT_FALSE(is_safe(R"("type": "double precision")", {"a", "integer"}));
+    EXPECT_FALSE(is_safe(R"x("type": "numeric(5,2)")x", {"a", "bigint"}));
+    EXPECT_TRUE(is_safe(R"x("type": "numeric(20,0)")x", {"a", "bigint"}));
+    EXPECT_TRUE(is_safe(R"x("type": "numeric(15,2)")x", {"a", "double precision"}));
+    EXPECT_FALSE(is_safe(R"x("type": "numeric(16,2)")x", {"a", "double precision"}));
+}
+
+TEST(definition_gaps, another_default_is_not_safe) {
+    const auto with = [](const char* sql) {
+        return copy_definition::column{.name = "a", .type = "text", .default_sql = sql};
+    };
+    EXPECT_TRUE(is_safe(R"("default": "0")", with("(0)::bigint")));
+    EXPECT_TRUE(is_safe(R"("default": "it's")", with("'it''s'::text")));
+    EXPECT_FALSE(is_safe(R"("default": "it")", with("'it''s'::text")));
+    EXPECT_TRUE(is_safe(R"("defaults_to_now": true)", with("now()")));
+    EXPECT_FALSE(is_safe(R"("defaults_to_now": true)", with("(CURRENT_DATE + 30)")));
+}
+
 }  // namespace
 }  // namespace weir::connectors::postgres::verify
