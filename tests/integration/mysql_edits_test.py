@@ -41,6 +41,16 @@ def tables_of_two_servers_do_not_merge_in_silence(shop):
 
 
 @scenario
+def a_source_with_another_prefix_is_no_second_source(shop):
+    shop.source(ITEMS)
+    shop.start_copy("items", **{"from": ["shop.*", "store.*"]})
+    shop.capture = {"topic.prefix": "store"}
+    shop.restart()
+    shop.apply("items", "update items set n = 5")
+    assert "shares table" not in shop.weir.page("/health")
+
+
+@scenario
 def a_table_that_is_captured_again_has_no_problem(shop):
     shop.source(ITEMS)
     shop.start_copy("items")

@@ -69,12 +69,15 @@ void report_shared_table(table_set& tables, table_feed& feed) {
     note_shared_table(tables, feed, "{table}");
 }
 
-// A source whose `topic` was edited has two feeds too, but they have the same writer.
+// A source whose topics were renamed has two feeds too, but they have the same origin.
 void report_merged_sources(table_set& tables, table_feed& feed) {
+    const auto source_of = [](const table_feed& each) {
+        const std::string_view origin = each.noted->note.origin;
+        return origin.substr(0, origin.rfind('/'));
+    };
     const auto is_of_other_source = [&](const table_feed* each) {
-        return each->noted != nullptr && !each->noted->has_left &&
-               !each->noted->note.writer.empty() &&
-               each->noted->note.writer != feed.noted->note.writer;
+        return each->noted != nullptr && !each->noted->has_left && !source_of(*each).empty() &&
+               source_of(*each) != source_of(feed);
     };
     if (tables.options().has_default_table && feed.noted->is_copy &&
         std::ranges::any_of(feed.table->feeds, is_of_other_source))
