@@ -255,16 +255,27 @@ def the_grant_of_a_parent_without_keys_needs_no_repair(shop):
     assert shop.ids("children") == [1, 2, 3, 4, 5] and not shop.source_problems()
 
 
-@scenario
-def cascades_through_a_hidden_table_outlast_their_key(shop):
+def start_with_hidden_children(shop):
     shop.use_own_server()
     shop.source(FAMILY + ONLY_MARKS + """create table toys(id int primary key, child int,
             constraint owns foreign key (child) references children(id) on delete cascade);
         insert into toys values (1, 1), (2, 4); grant select on shop.toys to weir""")
     shop.capture = {"tables": ["toys", "marks"]}
     shop.start_copy("toys")
-    shop.apply("toys", "delete from parents where id = 1; alter table toys drop foreign key owns")
+    shop.source("delete from parents where id = 1")
+
+
+@scenario
+def cascades_through_a_hidden_table_outlast_their_key(shop):
+    start_with_hidden_children(shop)
+    shop.apply("toys", "alter table toys drop foreign key owns")
     shop.until(lambda: not shop.source_problems(), "the problem has ended")
+
+
+@scenario
+def cascades_outlast_the_key_of_the_hidden_table(shop):
+    start_with_hidden_children(shop)
+    shop.apply("toys", "alter table children drop foreign key belongs")
 
 
 main()

@@ -286,7 +286,8 @@ def a_restart_empties_the_copy_of_a_memory_table(shop):
     shop.source("create table hot(id int primary key) engine = memory; insert into hot values (1)")
     shop.start_copy("hot")
     shop.weir.stop()
-    shop.source("insert into hot values (2)")
+    shop.source("""insert into hot values (2); create table fresh like hot;
+        insert into fresh values (2)""")
     shop.source.close()
     server.kill()
     server.start()
@@ -294,6 +295,7 @@ def a_restart_empties_the_copy_of_a_memory_table(shop):
     shop.run()
     shop.settle()
     shop.expect("select id from shop.hot", 3)
+    shop.equal("fresh")
     shop.apply("hot", "insert into hot values (4)")
 
 

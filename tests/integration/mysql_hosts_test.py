@@ -170,14 +170,19 @@ def the_other_half_of_a_split_galera_cluster_is_a_problem(shop):
 @scenario
 def a_rolling_schema_change_is_found_at_the_failover(shop):
     primary, replica = create_pair(shop)
+    shop.source("create table tags(id int primary key, s text); insert into tags values (1, null)")
     shop.capture = {"dsn": primary.dsn(replica)}
-    shop.start_copy("items")
-    replica.sql("set sql_log_bin = 0; alter table shop.items add z int not null default 7")
+    shop.start_copy("items", "tags")
+    shop.weir.stop()
     replica.catch_up(primary)
+    replica.sql("""set sql_log_bin = 0, sql_mode = ''; alter table shop.tags modify s text not null;
+        alter table shop.items add z int not null default 7""")
     primary.kill()
     replica.promote()
     shop.use(replica)
-    shop.equal("items")
+    shop.source("alter table items add index (n)")
+    shop.run()
+    shop.equal("items", "tags")
 
 
 main()

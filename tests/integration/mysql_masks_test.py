@@ -272,14 +272,17 @@ def a_mask_follows_a_table_that_a_query_creates(shop):
 def a_mask_follows_a_query_before_the_snapshot_has_its_table(shop):
     shop.source(f"""{USERS}; create table big(id int primary key);
         insert into big select g from {numbers(500)}; select get_lock('gate', 1)""")
-    shop.capture = {**MASK, "snapshot.filter": {"shop.big": GATE}, "snapshot.chunk_rows": 100}
+    shop.capture = {"columns.mask": ["shop.users.e*"], "snapshot.filter": {"shop.big": GATE},
+                    "snapshot.chunk_rows": 100}
     shop.run()
     shop.await_events("big", 100)
+    shop.source("create table report as select 1 as errors")
     shop.source("create table backup as select * from users")
     shop.reports("shop.backup was created by a query")
     shop.source("select release_lock('gate')")
     shop.settle()
     assert [each["after"]["email"] for each in shop.events("backup", "c")] == ["****"]
+    assert "shop.report" not in shop.source_problems()
 
 
 @scenario
@@ -299,6 +302,17 @@ def a_table_with_the_name_of_a_masked_copy_is_a_problem(shop):
         insert into report values (2, 'private-2')""")
     shop.expect("select id, email from shop.report", (2, "****"))
     shop.reports("the new table shop.report gets the column rules of shop.users")
+
+
+@scenario
+def a_new_mask_follows_a_query_in_the_backlog(shop):
+    shop.source(USERS)
+    shop.start_copy("users")
+    shop.weir.stop()
+    shop.source("create table backup as select * from users")
+    shop.capture = MASK
+    shop.run()
+    shop.expect("select email from shop.backup", "****")
 
 
 main()

@@ -320,14 +320,16 @@ void opening::follow_earlier_start(table_state& table) {
 
 void opening::follow_server_change(table_state& table, std::string_view engine) {
     // A rolling schema change alters each server without its binlog.
-    if (has_other_server_) task_.tables.add_read(table, {read_kind::definition});
+    if (has_other_server_ && table.is_present) {
+        table.ddl.may_be_unlogged = true;
+        table.relation.reset();
+        task_.tables.add_read(table, {read_kind::definition});
+    }
     // MariaDB logs that its start has emptied such a table, but MySQL may not.
-    if (!may_have_restarted_ || task_.facts.is_mariadb || engine != memory_engine) return;
-    events_.repair(table, row_effect::replaces_rows,
-                   "has the engine MEMORY, so a restart of the server may have emptied it");
-    // The changes from before the restart must not follow the truncate event.
-    if (!table.reads.empty() && table.reads.front().is_required())
-        table.reads.front().added_at = task_.facts.end;
+    auto& emptied = task_.stored.emptied;
+    if (may_have_restarted_ && !task_.facts.is_mariadb && engine == memory_engine &&
+        std::ranges::count(emptied, table.name) == 0)
+        emptied.push_back(table.name);
 }
 
 void opening::create_writer() {
@@ -392,10 +394,8 @@ void opening::survey() {
     for (const auto& each : captured_) {
         auto& table = task_.tables.entry(each.name);
         table.rows_estimate = each.rows_estimate;
-        if (table.is_present) {
-            follow_server_change(table, each.engine);
-            continue;
-        }
+        follow_server_change(table, each.engine);
+        if (table.is_present) continue;
         const bool reads = !is_takeover && settings.snapshot.reads(each.name);
         if (!reads && !is_takeover && !starts_over_ && table.has_records && !table.is_dropped) {
             events_.resume_unread(table);

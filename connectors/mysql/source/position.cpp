@@ -12,6 +12,24 @@ namespace {
 
 using tree = base::json::value;
 
+table_name name_in(const tree& json) {
+    return {std::string(json["database"].string()), std::string(json["table"].string())};
+}
+
+std::vector<table_name> names_in(const tree& json) {
+    std::vector<table_name> out;
+    for (const auto& each : json.items())
+        out.push_back(name_in(each));
+    return out;
+}
+
+tree json_of(const std::vector<table_name>& names) {
+    auto out = tree::array();
+    for (const auto& each : names)
+        out.push_back(tree::object({{"database", each.database}, {"table", each.table}}));
+    return out;
+}
+
 constexpr std::int64_t position_version = 1;
 
 template <class Number>
@@ -54,6 +72,7 @@ bool read_stream(const tree& json, position& into) {
             .origin = std::string(json["origin"].string()),
             .key_salt = std::string(json["key_salt"].string()),
             .last_table_id = number_of<std::uint32_t>(json["last_table"]),
+            .emptied = names_in(json["emptied"]),
             .doubt = std::string(json["doubt"].string())};
     if (json["unlogged"].is_string()) into.unlogged = json["unlogged"].string();
     if (const auto& taken = json["takeover"]; taken.is_object())
@@ -109,24 +128,6 @@ tree json_of(const cascading_key& key) {
                          {"sets_on_update", key.sets_on_update}});
 }
 
-table_name name_in(const tree& json) {
-    return {std::string(json["database"].string()), std::string(json["table"].string())};
-}
-
-std::vector<table_name> names_in(const tree& json) {
-    std::vector<table_name> out;
-    for (const auto& each : json.items())
-        out.push_back(name_in(each));
-    return out;
-}
-
-tree json_of(const std::vector<table_name>& names) {
-    auto out = tree::array();
-    for (const auto& each : names)
-        out.push_back(tree::object({{"database", each.database}, {"table", each.table}}));
-    return out;
-}
-
 cascading_key key_in(const tree& json) {
     return {std::string(json["name"].string()),
             texts_of(json["columns"]),
@@ -172,7 +173,8 @@ bool read_table(const tree& partition, const tree& json, table_state& into) {
             .ddl = {.is_altered = json["altered"].is_true(),
                     .is_swapped = json["swapped"].is_true(),
                     .is_key_modified = json["key_modified"].is_true(),
-                    .may_be_renamed = json["may_be_renamed"].is_true()},
+                    .may_be_renamed = json["may_be_renamed"].is_true(),
+                    .may_be_unlogged = json["may_be_unlogged"].is_true()},
             .last_number = number_of<std::int16_t>(json["last_number"]),
             .former_columns = texts_of(json["former_columns"]),
             .table_aliases = names_in(json["table_aliases"]),
@@ -239,6 +241,7 @@ std::string offset_of(const position& at) {
     if (at.takeover)
         out.set("takeover",
                 tree::object({{"event", at.takeover->events}, {"row", at.takeover->rows}}));
+    if (!at.emptied.empty()) out.set("emptied", json_of(at.emptied));
     if (!at.doubt.empty()) out.set("doubt", at.doubt);
     if (at.replaces_rows) out.set("replaces_rows", true);
     if (!at.key_salt.empty()) out.set("key_salt", at.key_salt);
@@ -260,6 +263,7 @@ std::string offset_of(const table_state& table) {
                              {"swapped", table.ddl.is_swapped},
                              {"key_modified", table.ddl.is_key_modified},
                              {"may_be_renamed", table.ddl.may_be_renamed},
+                             {"may_be_unlogged", table.ddl.may_be_unlogged},
                              {"records", table.has_records},
                              {"zero_key", table.key_values.has_zero},
                              {"zero_date_key", table.key_values.has_zero_date},

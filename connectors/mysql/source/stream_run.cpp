@@ -55,6 +55,7 @@ result<std::unique_ptr<stream_run>> stream_run::open(const tools& with) {
 
 stream_run::stream_run(const tools& with, std::unique_ptr<binlog_feed> feed)
     : task_(with.task),
+      events_(with.events),
       feed_(std::move(feed)),
       cascades_(task_, with.events),
       binder_(task_, cascades_.graph()),
@@ -114,6 +115,16 @@ result<> stream_run::watch_grants() {
     return {};
 }
 
+// The changes from before the restart must not follow the truncate event.
+void stream_run::repair_emptied_tables() {
+    if (stream_.place() < task_.facts.end.place()) return;
+    for (const auto& name : std::exchange(task_.stored.emptied, {})) {
+        if (auto* table = task_.tables.find(name); table != nullptr && table->has_records)
+            events_.repair(*table, row_effect::replaces_rows,
+                           "has the engine MEMORY, so a restart of the server may have emptied it");
+    }
+}
+
 result<> stream_run::watch_server() {
     if (task_.now_us - watched_us_ < watch_every_us) return {};
     watched_us_ = task_.now_us;
@@ -123,6 +134,7 @@ result<> stream_run::watch_server() {
     }
     if (stream_.committed() == nullptr) {
         if (auto settled = cascades_.settle(stream_.place()); !settled) return settled;
+        repair_emptied_tables();
     }
     if (task_.now_us - tables_watched_us_ >= watch_tables_every_us) {
         tables_watched_us_ = task_.now_us;

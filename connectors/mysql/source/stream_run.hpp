@@ -41,11 +41,13 @@ class stream_run {
     result<> watch_end();
     result<> watch_gtids();
     result<> watch_grants();
+    void repair_emptied_tables();
     result<> watch_server();
     result<> check_origin();
     result<> check_writable();
 
     task_state& task_;
+    table_events& events_;
     std::unique_ptr<binlog_feed> feed_;
     cascade_watch cascades_;
     table_binder binder_;

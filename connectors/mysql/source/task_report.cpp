@@ -12,6 +12,7 @@ namespace {
 using tree = base::json::value;
 
 constexpr std::size_t problems_shown_max = 3;
+constexpr std::size_t table_list_bytes_max = 1000;
 
 // Debezium's metrics have these labels.
 class debezium_metrics {
@@ -163,7 +164,7 @@ void task_report::set_problem() {
                 "that its topic had. Remove the filter, or set on_difference = \"accept\"");
         if (table.difference.empty()) continue;
         add("table " + name.text() + " " + table.difference);
-        if (count <= problems_shown_max || differing.empty()) differing += " " + name.text();
+        if (differing.size() < table_list_bytes_max) differing += " " + name.text();
         needs_reset |= !is_exact && table.has_extra_rows;
     }
     if (count > problems_shown_max)

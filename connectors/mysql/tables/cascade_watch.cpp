@@ -8,6 +8,8 @@
 namespace weir::connectors::mysql {
 namespace {
 
+constexpr auto unread_keys_reason = "may have changed by foreign keys that the user could not read";
+
 // Also reads the keys of each parent, whose rows may change by a cascade in turn. Returns the
 // tables that it has read.
 result<std::set<table_name>> read_keys(session& server, std::vector<table_name> children,
@@ -87,8 +89,16 @@ void cascade_watch::follow_unreadable_keys() {
         const auto former = std::exchange(table.unread_keys, causes[name]);
         task_.tables.note_change(table);
         if (table.has_records && std::ranges::any_of(former, hid_cascades))
-            events_.repair(table, row_effect::replaces_rows,
-                           "may have changed by foreign keys that the user could not read");
+            events_.repair(table, row_effect::replaces_rows, unread_keys_reason);
+    }
+}
+
+void cascade_watch::repair_descendants(const table_name& unreadable) {
+    if (!graph_.unreadable().contains(unreadable)) return;
+    for (auto& [name, table] : task_.tables.all()) {
+        if (table.is_present && table.has_records &&
+            std::ranges::count(table.unread_keys, unreadable) > 0)
+            events_.repair(table, row_effect::replaces_rows, unread_keys_reason);
     }
 }
 
@@ -217,6 +227,8 @@ void cascade_watch::join_stored_keys() {
 result<bool> cascade_watch::follow(const statement& parsed) {
     if (parsed.is == verb::truncate) return false;
     const auto version = graph_.version();
+    // After a grant, the catalog would no longer show that the table had a key.
+    if (!parsed.dropped_constraints.empty()) repair_descendants(parsed.tables.front());
     auto names = parsed.tables;
     // The keys of its children follow a renamed table or column.
     const auto add_children = [&](const table_name& parent) {

@@ -40,6 +40,7 @@ class cascade_watch {
     std::vector<cascading_key> keys_of(const table_name& child) const;
     void add_descendants(const table_name& parent, std::set<table_name>& into) const;
     void follow_unreadable_keys();
+    void repair_descendants(const table_name& unreadable);
     void report_hidden_cascades();
     void store_keys(const table_name& child, std::vector<cascading_key> keys);
     void keep_earlier_keys(const table_name& child);

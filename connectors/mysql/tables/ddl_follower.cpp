@@ -42,10 +42,17 @@ concealment concealment_of(const cdc::column_rules& rules, const table_state& ta
                                                             : concealment::replaced;
 }
 
-// The columns of a table are unknown until the snapshot or a change reaches it.
-bool may_have_hidden(const table_state& table, const std::string& column) {
-    const auto is_same = [&](const auto& each) { return base::equals_ignoring_case(each, column); };
-    return !table.definition || std::ranges::any_of(table.hidden_columns, is_same);
+// The stored definition is missing until the snapshot or a change reaches the table.
+bool may_have_column(session& server, const table_state& table, const std::string& column) {
+    const auto is_in = [&](const table_definition& definition) {
+        return std::ranges::any_of(definition.columns, [&](const auto& each) {
+            return base::equals_ignoring_case(each.name, column);
+        });
+    };
+    if (table.definition && is_in(*table.definition)) return true;
+    if (table.definition && !table.ddl.is_altered) return false;
+    const auto now = describe_table(server, table.name);
+    return !now || now->definition.columns.empty() || is_in(now->definition);
 }
 
 }  // namespace
@@ -228,8 +235,9 @@ void ddl_follower::hide_copied_columns(table_state& table, const table_definitio
     for (const auto& [name, former] : task_.tables.all()) {
         if (!former.is_present) continue;
         for (const auto& each : definition.columns) {
-            if (!may_have_hidden(former, each.name) ||
-                concealment_of(rules, former, each.name) <= concealment_of(rules, table, each.name))
+            if (concealment_of(rules, former, each.name) <=
+                    concealment_of(rules, table, each.name) ||
+                !may_have_column(*task_.server, former, each.name))
                 continue;
             inherit_names(former, table);
             task_.note_doubt("table " + table.name.text() +

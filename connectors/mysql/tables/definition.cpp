@@ -119,7 +119,8 @@ definition_change compare_definitions(const table_state& table, const table_defi
         return {true, row_effect::replaces_rows, "may have lost rows in an online schema change"};
     const bool is_same =
         std::ranges::equal(before.columns, next.columns, [](const auto& one, const auto& other) {
-            return one.name == other.name && one.has_type_of(other);
+            return one.name == other.name && one.has_type_of(other) && keeps_values(one, other) &&
+                   (other.is_nullable || !one.is_nullable);
         });
     for (const auto& each : next.columns) {
         const auto name = base::lower(each.name);

@@ -32,7 +32,7 @@ bool table_events::has_chosen_key(const cdc::relation& table) const {
 void table_events::follow_change(table_state& table, const table_definition& next) {
     const auto change = compare_definitions(table, next, task_.settings.events);
     if (!change.is_any && change.effect == row_effect::none) return;
-    if (table.ddl.is_altered) {
+    if (table.ddl.is_altered && !table.ddl.may_be_unlogged) {
         if (change.effect != row_effect::none)
             repair(table, change.effect, std::string(change.reason));
         return;

@@ -37,6 +37,7 @@ struct ddl_marks {
     bool is_swapped = false;       // the table of an online schema change has replaced it
     bool is_key_modified = false;  // a statement has modified a key column
     bool may_be_renamed = false;   // a RENAME has named it or a temporary table of its name
+    bool may_be_unlogged = false;  // the source has moved to another server
 };
 
 // The values in a table's record keys that may later be replaced or confused.
