@@ -358,6 +358,8 @@ def a_table_is_read_again_when_its_filter_is_removed(shop):
 @scenario
 def a_chosen_key_must_be_unique_and_is_followed(shop):
     shop.source(ITEMS)
+    shop.capture = {"message.key.columns": "shop.items,shop.marks:id"}
+    assert "does not apply to shop.marks" in shop.check(shop.text(), "--connect")[1]
     shop.capture = {"message.key.columns": "shop.items:n;shop.items:absent"}
     assert "absent" in shop.check(shop.text(), "--connect")[1]
     shop.start_copy("items")

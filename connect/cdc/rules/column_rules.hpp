@@ -49,6 +49,7 @@ struct key_rule {
     name_pattern table;
     std::vector<std::string> columns;
     std::vector<name_pattern> patterns;  // of each column with its table, as Debezium reads them
+    std::string flaw = {};  // a message, if the rule names further tables, which it ignores
 };
 
 // Why a digest cannot be made; nothing when it can.

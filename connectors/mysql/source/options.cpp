@@ -45,6 +45,9 @@ class settings_reader : cdc::option_reader {
         out_.rereads_cascades = from_.text("on_cascade") == "reread";
         if (out_.rereads_cascades && out_.events.format == cdc::event_format::flat)
             wrong("on_cascade", "reread needs truncate events, which format = \"flat\" lacks");
+        for (const auto& each : out_.events.keys) {
+            if (!each.flaw.empty()) wrong("message.key.columns", each.flaw);
+        }
         out_.accepts_differences = from_.text("on_difference") == "accept";
         out_.heartbeat = from_.duration("heartbeat.interval.ms");
         out_.transaction_memory_bytes =

@@ -100,6 +100,7 @@ void judge_names(const source_settings& settings, const server_survey& found, fi
     for (const auto& each : settings.events.columns.hiding())
         judge_column_rule(each, true, found.tables, out);
     for (const auto& rule : settings.events.keys) {
+        if (!rule.flaw.empty()) out.warn("message.key.columns", rule.flaw);
         for (const auto& each : rule.patterns)
             judge_key_rule(each, found.tables, out);
     }
