@@ -295,4 +295,22 @@ def a_cascade_counts_if_the_child_was_never_read(shop):
     shop.until(lambda: not shop.source_problems(), "the truncate event has ended the problem")
 
 
+@scenario
+@only_on("mariadb")
+def a_due_reread_is_a_problem_after_an_edit_to_flat(shop):
+    shop.source(FAMILY)
+    shop.capture = {"format": "debezium", "on_cascade": "reread"}
+    shop.run()
+    shop.await_events("children", 4)
+    shop.source("delete from parents where id = 1")
+    shop.await_events("children", 7)
+    # The next read is due only a minute later.
+    shop.source("delete from parents where id = 2")
+    shop.settle()
+    shop.capture = {"format": "flat"}
+    shop.restart()
+    shop.reports("table shop.children")
+    shop.settle()
+
+
 main()

@@ -170,10 +170,12 @@ def the_other_half_of_a_split_galera_cluster_is_a_problem(shop):
 @scenario
 def a_rolling_schema_change_is_found_at_the_failover(shop):
     primary, replica = create_pair(shop)
-    shop.source("create table tags(id int primary key, s text); insert into tags values (1, null)")
+    shop.source("""create table tags(id int primary key, s text); insert into tags values (1, null);
+        create table kept(id int primary key); insert into kept values (1)""")
     shop.capture = {"dsn": primary.dsn(replica)}
-    shop.start_copy("items", "tags")
+    shop.start_copy("items", "tags", "kept")
     shop.weir.stop()
+    shop.source("update items set n = 11 where id = 1; alter table kept add spare int")
     replica.catch_up(primary)
     replica.sql("""set sql_log_bin = 0, sql_mode = ''; alter table shop.tags modify s text not null;
         alter table shop.items add z int not null default 7""")
@@ -182,7 +184,9 @@ def a_rolling_schema_change_is_found_at_the_failover(shop):
     shop.use(replica)
     shop.source("alter table items add index (n)")
     shop.run()
-    shop.equal("items", "tags")
+    shop.equal("items", "tags", "kept")
+    shop.settle()
+    assert shop.ids("kept") == [1]
 
 
 main()

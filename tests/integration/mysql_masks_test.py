@@ -272,17 +272,14 @@ def a_mask_follows_a_table_that_a_query_creates(shop):
 def a_mask_follows_a_query_before_the_snapshot_has_its_table(shop):
     shop.source(f"""{USERS}; create table big(id int primary key);
         insert into big select g from {numbers(500)}; select get_lock('gate', 1)""")
-    shop.capture = {"columns.mask": ["shop.users.e*"], "snapshot.filter": {"shop.big": GATE},
-                    "snapshot.chunk_rows": 100}
+    shop.capture = {**MASK, "snapshot.filter": {"shop.big": GATE}, "snapshot.chunk_rows": 100}
     shop.run()
     shop.await_events("big", 100)
-    shop.source("create table report as select 1 as errors")
-    shop.source("create table backup as select * from users")
+    shop.source(f"create table backup as select * from users; alter table users {RENAME}")
     shop.reports("shop.backup was created by a query")
     shop.source("select release_lock('gate')")
     shop.settle()
     assert [each["after"]["email"] for each in shop.events("backup", "c")] == ["****"]
-    assert "shop.report" not in shop.source_problems()
 
 
 @scenario

@@ -237,6 +237,7 @@ bool backfill::begin_chunk() {
     } else if (!is_open_) {
         with_.events.adopt(table, definition,
                            table.reads.front().kind == read_kind::initial && !table.has_records);
+        table.ddl.may_be_unlogged = false;
     }
     if (job_->epoch != table.epoch || (definition.key.empty() && !job_->window.empty())) {
         restart_job();

@@ -347,7 +347,8 @@ std::vector<finding> setting_findings(const server_facts& facts, const source_se
                                             ", so it may lack changes of captured tables"});
     if (facts.is_galera() && settings.login.hosts.size() > 1)
         check.require(warning, "wsrep_gtid_mode", "ON", "the source cannot follow a failover");
-    if (facts.replica.is_replica && facts.variable("replica_parallel_workers") != "0")
+    const auto workers = facts.variable("replica_parallel_workers");
+    if (facts.replica.is_replica && workers != "0" && workers != "1")
         check.require(stops_new_source, "replica_preserve_commit_order", "ON",
                       "this replica may log transactions in another order");
     check.require(warning, "sync_binlog", "1",

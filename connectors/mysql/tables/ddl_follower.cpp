@@ -42,17 +42,13 @@ concealment concealment_of(const cdc::column_rules& rules, const table_state& ta
                                                             : concealment::replaced;
 }
 
-// The stored definition is missing until the snapshot or a change reaches the table.
-bool may_have_column(session& server, const table_state& table, const std::string& column) {
-    const auto is_in = [&](const table_definition& definition) {
-        return std::ranges::any_of(definition.columns, [&](const auto& each) {
-            return base::equals_ignoring_case(each.name, column);
-        });
+// The catalog cannot tell, because it may be ahead of the stream.
+bool may_have_column(const table_state& table, const std::string& column) {
+    const auto is_same = [&](const column_definition& each) {
+        return base::equals_ignoring_case(each.name, column);
     };
-    if (table.definition && is_in(*table.definition)) return true;
-    if (table.definition && !table.ddl.is_altered) return false;
-    const auto now = describe_table(server, table.name);
-    return !now || now->definition.columns.empty() || is_in(now->definition);
+    return !table.definition || table.ddl.is_altered ||
+           std::ranges::any_of(table.definition->columns, is_same);
 }
 
 }  // namespace
@@ -237,7 +233,7 @@ void ddl_follower::hide_copied_columns(table_state& table, const table_definitio
         for (const auto& each : definition.columns) {
             if (concealment_of(rules, former, each.name) <=
                     concealment_of(rules, table, each.name) ||
-                !may_have_column(*task_.server, former, each.name))
+                !may_have_column(former, each.name))
                 continue;
             inherit_names(former, table);
             task_.note_doubt("table " + table.name.text() +
@@ -304,6 +300,8 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
         // A takeover has assumed records for each table of the catalog, which is ahead.
         if (table.is_present && !table.definition && !parsed.may_replace) table.has_records = false;
         events_.renew(table, read_kind::definition);
+        // The server has not restarted since it began this file.
+        if (task_.origin.file == task_.facts.end.file) std::erase(task_.stored.emptied, name);
         if (model == nullptr) note_kept_rules(table);
         table.hidden_columns.clear();
         if (model != nullptr) keep_rules(*model, name);

@@ -53,6 +53,13 @@ bool keeps_key_values(const column_definition& before, const column_definition& 
            (now.is_nullable || !before.is_nullable);
 }
 
+// The catalog garbles binary labels.
+bool is_same_column(const column_definition& before, const column_definition& now) {
+    return before.name == now.name && before.has_type_of(now) &&
+           (now.charset == "binary" || keeps_values(before, now)) &&
+           (now.is_nullable || !before.is_nullable);
+}
+
 bool has_same_key(const table_state& table, const table_definition& next) {
     const auto& before = *table.definition;
     return std::ranges::equal(before.key, next.key, [&](auto one, auto other) {
@@ -117,11 +124,7 @@ definition_change compare_definitions(const table_state& table, const table_defi
     if (!has_same_key(table, next)) return {true, row_effect::replaces_rows, "has another key"};
     if (table.ddl.is_swapped && narrows_column(before, next))
         return {true, row_effect::replaces_rows, "may have lost rows in an online schema change"};
-    const bool is_same =
-        std::ranges::equal(before.columns, next.columns, [](const auto& one, const auto& other) {
-            return one.name == other.name && one.has_type_of(other) && keeps_values(one, other) &&
-                   (other.is_nullable || !one.is_nullable);
-        });
+    const bool is_same = std::ranges::equal(before.columns, next.columns, is_same_column);
     for (const auto& each : next.columns) {
         const auto name = base::lower(each.name);
         if (table.numbers.contains(name)) continue;
@@ -135,6 +138,14 @@ definition_change compare_definitions(const table_state& table, const table_defi
                     "has a new column with the name of a former one"};
     }
     return {.is_any = !is_same};
+}
+
+bool may_change_rows(const table_definition& before, const table_definition& next) {
+    return std::ranges::any_of(next.columns, [&](const column_definition& now) {
+        const auto former = std::ranges::find(before.columns, now.name, &column_definition::name);
+        return former == before.columns.end() ? !now.is_nullable || now.initial.has_value()
+                                              : !is_same_column(*former, now);
+    });
 }
 
 bool keeps_columns(const table_state& table, std::span<const std::uint16_t> columns,

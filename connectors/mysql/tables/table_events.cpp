@@ -32,7 +32,11 @@ bool table_events::has_chosen_key(const cdc::relation& table) const {
 void table_events::follow_change(table_state& table, const table_definition& next) {
     const auto change = compare_definitions(table, next, task_.settings.events);
     if (!change.is_any && change.effect == row_effect::none) return;
-    if (table.ddl.is_altered && !table.ddl.may_be_unlogged) {
+    // A logged statement that changes rows has queued a read.
+    const bool is_unexplained = table.ddl.may_be_unlogged &&
+                                std::ranges::none_of(table.reads, &pending_read::is_required) &&
+                                may_change_rows(*table.definition, next);
+    if (table.ddl.is_altered && !is_unexplained) {
         if (change.effect != row_effect::none)
             repair(table, change.effect, std::string(change.reason));
         return;
@@ -62,7 +66,7 @@ void table_events::adopt(table_state& table, const table_definition& definition,
                         true);
     number_columns(table, definition);
     table.definition = definition;
-    table.ddl = {};
+    table.ddl = {.may_be_unlogged = table.ddl.may_be_unlogged};
     table.relation = std::make_shared<const cdc::relation>(describe(table));
     const auto& options = task_.settings.events;
     table.record_key = record_key(*table.relation, options);
@@ -207,6 +211,9 @@ bool table_events::check_truncate(table_state& table) {
 }
 
 void table_events::truncate(table_state& table) {
+    if (table.has_records && task_.settings.events.format == cdc::event_format::flat)
+        return note_difference(table, "needs a truncate event, which format = \"flat\" lacks",
+                               true);
     if (table.has_records) {
         task_.writer->truncate(describe(table), task_.place());
         if (!check_truncate(table)) return;

@@ -44,8 +44,11 @@ std::optional<std::string> constant_in(std::string_view sql) {
 
 bool is_current_time(std::string_view sql) {
     const bool is_shifted = sql.contains(" + ") || sql.contains(" - ");
-    return !is_shifted && (sql.contains("now()") || sql.contains("_timestamp()") ||
-                           sql.contains("CURRENT_") || sql.contains("LOCALTIMESTAMP"));
+    const bool is_coarse =
+        sql.contains("::date") || (sql.contains("date_trunc") && !sql.contains("second"));
+    return !is_shifted && !is_coarse &&
+           (sql.contains("now()") || sql.contains("_timestamp()") ||
+            sql.contains("CURRENT_TIMESTAMP") || sql.contains("LOCALTIMESTAMP"));
 }
 
 // Unlike the sink's parameters, a program's numbers are rounded to fit an integer column. A short

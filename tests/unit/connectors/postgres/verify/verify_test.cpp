@@ -86,7 +86,8 @@ TEST(definition_gaps, another_default_is_not_safe) {
     EXPECT_TRUE(is_safe(R"("default": "it's")", with("'it''s'::text")));
     EXPECT_FALSE(is_safe(R"("default": "it")", with("'it''s'::text")));
     EXPECT_TRUE(is_safe(R"("defaults_to_now": true)", with("now()")));
-    EXPECT_FALSE(is_safe(R"("defaults_to_now": true)", with("(CURRENT_DATE + 30)")));
+    for (const auto* each : {"(now() + '1 day')", "CURRENT_DATE", "date_trunc('day', now())"})
+        EXPECT_FALSE(is_safe(R"("defaults_to_now": true)", with(each))) << each;
 }
 
 }  // namespace
