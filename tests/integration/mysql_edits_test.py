@@ -23,12 +23,25 @@ def tables_of_two_databases_do_not_merge_in_silence(shop):
     shop.until(lambda: "shares table" not in shop.weir.page("/health"), "the problem has ended")
 
 
-@scenario
-def tables_of_two_servers_do_not_merge_in_silence(shop):
+def second_source(shop):
     other = shop.add_server()
     other.sql("create database shop; use shop;" + ITEMS + "update items set id = id + 10")
     shop.source(ITEMS)
-    west = component("source", "west", {"dsn": other.dsn(), "format": "exact"}, "mysql")
+    return component("source", "west", {"dsn": other.dsn(), "format": "exact"}, "mysql")
+
+
+@scenario
+def two_sinks_do_not_merge_tables_in_silence(shop):
+    shop.more = (second_source(shop) + shop.sink("copy", EVOLVING) +
+                 shop.sink("other", {**EVOLVING, "from": ["west.*"]}))
+    shop.run()
+    shop.until(lambda: "shares table shop.items with the sink" in shop.weir.page("/health"),
+               "the problem")
+
+
+@scenario
+def tables_of_two_servers_do_not_merge_in_silence(shop):
+    west = second_source(shop)
     sink = {**EVOLVING, "from": ["shop.*", "west.*"]}
     shop.more = west + shop.sink("copy", sink)
     shop.run()

@@ -47,14 +47,6 @@ database_result<std::string> find_folded_namesake(sql_session& target, table_set
     return "";
 }
 
-void note_shared_table(table_set& tables, table_feed& feed, const std::string& merging_table) {
-    tables.notes().note_difference(
-        *feed.noted, "topic " + feed.stored.topic + " shares table " + feed.stored.target.text() +
-                         " with another one, so rows with the same key overwrite each other; "
-                         "set table = \"{topic}\" to separate them, or \"" +
-                         merging_table + "\" to merge them, ");
-}
-
 }  // namespace
 
 void report_shared_table(table_set& tables, table_feed& feed) {
@@ -66,7 +58,7 @@ void report_shared_table(table_set& tables, table_feed& feed) {
     if (!tables.options().has_default_table || !stored.source.schema.empty() ||
         !feed.noted->is_copy)
         return;
-    note_shared_table(tables, feed, "{table}");
+    tables.notes().note_difference(*feed.noted, shared_table_text(stored, "another one"));
 }
 
 // A source whose topics were renamed has two feeds too, but they have the same origin.
@@ -79,9 +71,9 @@ void report_merged_sources(table_set& tables, table_feed& feed) {
         return each->noted != nullptr && !each->noted->has_left && !source_of(*each).empty() &&
                source_of(*each) != source_of(feed);
     };
-    if (tables.options().has_default_table && feed.noted->is_copy &&
-        std::ranges::any_of(feed.table->feeds, is_of_other_source))
-        note_shared_table(tables, feed, "{schema}.{table}");
+    feed.noted->refuses_shards = tables.options().has_default_table && feed.noted->is_copy;
+    if (feed.noted->refuses_shards && std::ranges::any_of(feed.table->feeds, is_of_other_source))
+        tables.notes().note_difference(*feed.noted, shared_table_text(feed.stored, "another one"));
 }
 
 // Events of the former format may arrive later from other partitions, so their times decide.

@@ -10,7 +10,8 @@ namespace weir::connectors::postgres {
 // For a new feed of events: reports that other topics write its table too.
 void report_shared_table(table_set& tables, table_feed& feed);
 
-// After a definition from MySQL: reports that another source has a table of the same name.
+// After a definition from MySQL: reports that another source has a table of the same name. From
+// then on, another sink that writes the table is a problem too.
 void report_merged_sources(table_set& tables, table_feed& feed);
 
 // For an event of the feed: notes which of its table's copies no longer gets the changes.

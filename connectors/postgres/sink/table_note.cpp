@@ -244,6 +244,13 @@ bool is_copy(const stored_table& feed, const table_note& note, const sink_option
     return outline && outline->is_view && !outline->key.empty();
 }
 
+std::string shared_table_text(const stored_table& feed, const std::string& other) {
+    return "topic " + feed.topic + " shares table " + feed.target.text() + " with " + other +
+           ", so rows with the same key overwrite each other; set table = \"{topic}\" to separate "
+           "them, or \"" +
+           (feed.source.schema.empty() ? "" : "{schema}.") + "{table}\" to merge them, ";
+}
+
 std::string skipped_data(const stored_table& feed, const table_note& note,
                          const sink_options& options) {
     const auto table = "table " + feed.target.text();

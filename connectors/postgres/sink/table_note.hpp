@@ -93,6 +93,9 @@ struct table_note {
 // other tables.
 bool is_copy(const stored_table& feed, const table_note& note, const sink_options& options);
 
+// For table_notes::note_difference(). `other` writes the feed's table too.
+std::string shared_table_text(const stored_table& feed, const std::string& other);
+
 // Why the table differs from its topic although `options` skip less than before, with the remedy.
 // Empty if it does not.
 std::string skipped_data(const stored_table& feed, const table_note& note,
