@@ -35,6 +35,8 @@ def two_sinks_do_not_merge_tables_in_silence(shop):
     shop.more = (second_source(shop) + shop.sink("copy", EVOLVING) +
                  shop.sink("other", {**EVOLVING, "from": ["west.*"]}))
     shop.run()
+    shop.expect("select id from shop.items", 1, 2, 3, 11, 12, 13)
+    shop.restart()
     shop.until(lambda: "shares table shop.items with the sink" in shop.weir.page("/health"),
                "the problem")
 

@@ -286,7 +286,8 @@ void option_reader::read_keys(std::vector<key_rule>& to) const {
         key_rule rule = {.table = std::move(*made), .columns = names, .patterns = {}};
         if (table.size() > 1)
             rule.flaw = "the rule for " + table.front() + " does not apply to " + table[1] +
-                        "; write one rule for each table, with semicolons between them";
+                        "; write one rule for each table, with semicolons between them, and \\, "
+                        "for a comma in a pattern";
         for (const auto& each : names) {
             auto column = pattern("message.key.columns", rule.table.text() + "." + each,
                                   language::regular_expression);

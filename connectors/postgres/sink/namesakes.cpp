@@ -71,8 +71,9 @@ void report_merged_sources(table_set& tables, table_feed& feed) {
         return each->noted != nullptr && !each->noted->has_left && !source_of(*each).empty() &&
                source_of(*each) != source_of(feed);
     };
-    feed.noted->refuses_shards = tables.options().has_default_table && feed.noted->is_copy;
-    if (feed.noted->refuses_shards && std::ranges::any_of(feed.table->feeds, is_of_other_source))
+    tables.notes().set(*feed.noted, &table_note::is_of_mysql);
+    if (tables.options().has_default_table && feed.noted->is_copy &&
+        std::ranges::any_of(feed.table->feeds, is_of_other_source))
         tables.notes().note_difference(*feed.noted, shared_table_text(feed.stored, "another one"));
 }
 

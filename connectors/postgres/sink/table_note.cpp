@@ -176,6 +176,7 @@ table_note table_note::from_json(const std::string& text) {
     out.was_left = from["left"].is_true();
     out.former_sink = from["former_sink"].string();
     out.difference = from["difference"].string();
+    out.is_of_mysql = from["mysql"].is_true();
     out.has_nul = from["nul"].is_true();
     out.has_nul_key = from["nul_key"].is_true();
     out.has_fffd_key = from["fffd_key"].is_true();
@@ -219,6 +220,7 @@ std::string table_note::json() const {
     if (was_left) out.set("left", true);
     if (!former_sink.empty()) out.set("former_sink", former_sink);
     if (!difference.empty()) out.set("difference", difference);
+    if (is_of_mysql) out.set("mysql", true);
     if (has_nul) out.set("nul", true);
     if (has_nul_key) out.set("nul_key", true);
     if (has_fffd_key) out.set("fffd_key", true);

@@ -63,6 +63,7 @@ struct table_note {
     bool has_repeated_rows = false;  // see keyless_loads
     bool awaits_load = false;        // the table has rows, but the feed has written none
     bool was_filled = false;         // the former rows are older than the sink's first load
+    bool is_of_mysql = false;        // by a definition
     bool has_nul = false;            // a value of a MySQL table has had NUL
     bool has_nul_key = false;        // a key has had NUL, which the sink has written as U+FFFD
     bool has_fffd_key = false;       // a key has had U+FFFD itself

@@ -302,7 +302,7 @@ void table_notes::check_writers(noted_table& table) {
     const auto& known = table.note.other_writers;
     auto now = known.value_or(writer_times());
     const auto intruder = find_intruder(database_.session(), options_, table.stored, now);
-    if (table.refuses_shards && !now.empty()) {
+    if (table.note.is_of_mysql && options_.has_default_table && !now.empty()) {
         const auto shard = find_shard(database_.session(), options_, table.stored, now);
         if (shard && !shard->empty())
             note_difference(table, shared_table_text(table.stored, "the sink " + *shard));

@@ -29,7 +29,6 @@ struct noted_table {
     bool began_filled = false;  // it had rows before the feed was known to be a copy
     bool has_new_flaw = false;  // since the last cut
     bool has_checked_writers = false;
-    bool refuses_shards = false;         // see report_merged_sources()
     std::int64_t scan_at_ms = 0;         // for former rows
     bool has_looked_for_stream = false;  // see table_notes::note_appended_view()
     bool may_begin_load = false;         // the feed has written nothing since its topic's beginning

@@ -42,7 +42,9 @@ std::optional<std::string> constant_in(std::string_view sql) {
     return out;
 }
 
-bool is_current_time(std::string_view sql) {
+bool is_current_time(const copy_definition::column& column) {
+    const std::string_view sql = column.default_sql;
+    if (column.type == "date" && (sql == "CURRENT_DATE" || sql == "(now())::date")) return true;
     const bool is_shifted = sql.contains(" + ") || sql.contains(" - ");
     const bool is_coarse =
         sql.contains("::date") || (sql.contains("date_trunc") && !sql.contains("second"));
@@ -155,7 +157,7 @@ class gap_finder {
         if (copy.default_sql.empty()) return;
         const auto constant = constant_in(copy.default_sql);
         const bool is_same =
-            is_now ? is_current_time(copy.default_sql)
+            is_now ? is_current_time(copy)
                    : constant && (*constant == text ||
                                   copy_.is_same_value(cast_type_of(copy), {*constant, text}));
         if (!is_same)
