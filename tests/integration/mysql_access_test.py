@@ -278,4 +278,13 @@ def cascades_outlast_the_key_of_the_hidden_table(shop):
     shop.apply("toys", "alter table children drop foreign key belongs")
 
 
+@scenario
+def chained_transactions_leave_no_lock(shop):
+    shop.use_own_server("--completion-type=CHAIN")
+    shop.source(ITEMS + "set lock_wait_timeout = 20")
+    shop.start_copy("items")
+    for each in "ab":
+        shop.apply("items", f"alter table items add {each} int default 1")
+
+
 main()

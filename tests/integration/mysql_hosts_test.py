@@ -178,7 +178,7 @@ def a_rolling_schema_change_is_found_at_the_failover(shop):
     shop.source("update items set n = 11 where id = 1; alter table kept add spare int")
     replica.catch_up(primary)
     replica.sql("""set sql_log_bin = 0, sql_mode = ''; alter table shop.tags modify s text not null;
-        alter table shop.items add z int not null default 7""")
+        alter table shop.items add z int as (n * 2) stored""")
     primary.kill()
     replica.promote()
     shop.use(replica)

@@ -312,4 +312,15 @@ def a_new_mask_follows_a_query_in_the_backlog(shop):
     shop.expect("select email from shop.backup", "****")
 
 
+@scenario
+def a_query_gets_no_mask_for_a_column_that_only_it_has(shop):
+    start_masked(shop, **{"columns.mask": ["shop.users.e*"]})
+    shop.weir.stop()
+    shop.source("""alter table users add (n decimal(3, 1), extra int);
+        create table report as select 7 as errors; create table part as select 'a' as extra""")
+    shop.run()
+    shop.expect("select extra from shop.part", "****")
+    shop.equal("report")
+
+
 main()

@@ -41,6 +41,8 @@ bool is_nullable_type(token_reader tokens) {
 
 // Older rows have null in a new column, unless one of these words gives them a value.
 void read_added_column(token_reader& tokens, statement& into) {
+    const bool is_list = tokens.is("(");
+    if (!is_list) into.added_columns.push_back(tokens.take().text);
     // MariaDB checks JSON by a constraint, which the empty text of older rows violates.
     into.may_drop_rows |= has_ahead(tokens, "json") && has_ahead(tokens, "not default");
     for (const int level = tokens.depth();
@@ -50,7 +52,11 @@ void read_added_column(token_reader& tokens, statement& into) {
         const bool has_value = tokens.is("not as generated auto_increment serial primary key") ||
                                (tokens.is("timestamp") && !is_nullable_type(tokens));
         into.may_drop_rows |= tokens.is("unique key check references");
+        const bool precedes_column = is_list && tokens.is(tokens.depth() == level ? "(" : ",") &&
+                                     tokens.depth() <= level + 1;
+        if (!is_list) tokens.accept("after");
         tokens.take();
+        if (precedes_column) into.added_columns.push_back(tokens.peek().text);
         if (has_value || (is_default && !tokens.is("null")))
             raise_effect(into, row_effect::changes_values);
     }
@@ -78,7 +84,6 @@ void read_add(token_reader& tokens, statement& into) {
     }
     tokens.accept("column");
     tokens.skip("if not exists");
-    if (!tokens.is("(")) tokens.take();
     read_added_column(tokens, into);
 }
 
@@ -115,9 +120,8 @@ void read_alter_rename(token_reader& tokens, statement& into) {
 constexpr std::string_view harmless_clauses =
     "algorithm lock comment auto_increment force disable enable row_format key_block_size "
     "stats_persistent "
-    "stats_auto_recalc stats_sample_pages default character charset collate alter analyze optimize "
-    "rebuild "
-    "check coalesce remove partition encryption compression tablespace order with "
+    "stats_auto_recalc stats_sample_pages default character charset collate alter "
+    "coalesce remove partition encryption compression tablespace order with "
     "without";
 
 void read_alter_clause(token_reader& tokens, statement& into) {
@@ -181,17 +185,17 @@ void read_alter(token_reader& tokens, statement& into) {
         rest.take();
         into.may_drop_rows |= rest.is("by");
     }
-    bool adds = false;
     bool sets_default = false;
     while (!tokens.at_end()) {
-        adds |= tokens.is("add");
+        // The rest is a list of partitions.
+        if (tokens.is("optimize rebuild analyze check")) break;
         sets_default |= tokens.is("alter");
         // The further names of DROP PARTITION a, b look like unknown clauses, which does no harm.
         read_alter_clause(tokens, into);
         if (tokens.find(",")) tokens.take();
     }
     // The default may be that of the new column.
-    if (adds && sets_default) raise_effect(into, row_effect::changes_values);
+    if (sets_default && !into.added_columns.empty()) raise_effect(into, row_effect::changes_values);
 }
 
 void read_index_table(token_reader& tokens, statement& into) {

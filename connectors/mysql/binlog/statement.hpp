@@ -71,6 +71,7 @@ struct statement {
     bool may_drop_rows = false;            // existing rows may not fit a new key or constraint
     std::optional<table_name> model = {};  // of CREATE TABLE ... LIKE
     std::vector<std::string> dropped_constraints = {};
+    std::vector<std::string> added_columns = {};
     std::vector<std::string> dropped_columns = {};
     std::vector<std::string> modified_columns = {};
     std::vector<std::pair<std::string, std::string>> renamed_columns = {};

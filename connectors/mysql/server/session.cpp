@@ -26,7 +26,7 @@ constexpr unsigned long packet_bytes_max = (1UL << 30U) + 4096;
 constexpr std::string_view session_settings =
     "SET NAMES utf8mb4, character_set_results = NULL, time_zone = '+00:00', sql_mode = "
     "'ALLOW_INVALID_DATES', "
-    "autocommit = 1, "
+    "autocommit = 1, completion_type = 'NO_CHAIN', "
     "sql_quote_show_create = 1, sql_select_limit = 18446744073709551615, sql_big_selects = 1, "
     "lock_wait_timeout = 10, "
     "net_write_timeout = 2147483, wait_timeout = 2147483, max_sort_length = 65536, "

@@ -289,7 +289,7 @@ result<> opening::pass_gap(gap_extent extent, const std::string& reason) {
     // The missing changes may include DDL.
     has_skipped_binlog_ = true;
     for (auto& [name, table] : task_.tables.all()) {
-        table.ddl.is_altered = true;
+        table.ddl.note_unknown_change();
         table.safe_shadow.clear();
         table.relation.reset();
         task_.tables.note_change(table);

@@ -27,6 +27,18 @@ void follow_hidden_columns(table_state& table, const statement& parsed) {
     }
 }
 
+void follow_column_names(table_state& table, const statement& parsed) {
+    for (const auto& each : parsed.dropped_columns)
+        forget_column(table, each);
+    for (const auto& each : parsed.added_columns)
+        table.ddl.added_columns.push_back(base::lower(each));
+    for (const auto& [former, now] : parsed.renamed_columns) {
+        if (former == now) continue;
+        forget_column(table, former);
+        table.ddl.added_columns.push_back(base::lower(now));
+    }
+}
+
 enum class concealment : std::uint8_t { none, truncated, replaced };
 
 // What the rules do to a column of this name in the table, also by an alias.
@@ -47,7 +59,8 @@ bool may_have_column(const table_state& table, const std::string& column) {
     const auto is_same = [&](const column_definition& each) {
         return base::equals_ignoring_case(each.name, column);
     };
-    return !table.definition || table.ddl.is_altered ||
+    return !table.definition || table.ddl.has_unknown_columns ||
+           std::ranges::count(table.ddl.added_columns, base::lower(column)) > 0 ||
            std::ranges::any_of(table.definition->columns, is_same);
 }
 
@@ -349,11 +362,7 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
         if (name != parsed.tables.front()) take_name(name, {.name = name});
         return;
     }
-    for (const auto& each : parsed.dropped_columns)
-        forget_column(*table, each);
-    for (const auto& [former, now] : parsed.renamed_columns) {
-        if (former != now) forget_column(*table, former);
-    }
+    follow_column_names(*table, parsed);
     // The next definition does not show a type that the key had in between.
     const auto key = key_of(*table);
     const bool hides_key_type =
@@ -406,6 +415,7 @@ void ddl_follower::take_name(const table_name& name, const table_state& former) 
             table.hidden_columns = former.hidden_columns;
             inherit_names(former, table);
         }
+        table.ddl.has_unknown_columns = true;
         // The next definition does not show what an earlier swap has narrowed.
         const bool follows_swap = std::exchange(table.ddl.is_swapped, true);
         const auto effect =

@@ -140,11 +140,12 @@ definition_change compare_definitions(const table_state& table, const table_defi
     return {.is_any = !is_same};
 }
 
-bool may_change_rows(const table_definition& before, const table_definition& next) {
+bool has_unlogged_columns(const table_state& table, const table_definition& next) {
+    const auto& before = table.definition->columns;
     return std::ranges::any_of(next.columns, [&](const column_definition& now) {
-        const auto former = std::ranges::find(before.columns, now.name, &column_definition::name);
-        return former == before.columns.end() ? !now.is_nullable || now.initial.has_value()
-                                              : !is_same_column(*former, now);
+        const auto former = std::ranges::find(before, now.name, &column_definition::name);
+        if (former != before.end()) return !is_same_column(*former, now);
+        return std::ranges::count(table.ddl.added_columns, base::lower(now.name)) == 0;
     });
 }
 

@@ -19,8 +19,8 @@ struct definition_change {
 definition_change compare_definitions(const table_state& table, const table_definition& next,
                                       const cdc::event_options& options);
 
-// False if `next` has only lost columns, or gained nullable ones without defaults.
-bool may_change_rows(const table_definition& before, const table_definition& next);
+// Whether `next` has an altered column, or a new one that no statement has added.
+bool has_unlogged_columns(const table_state& table, const table_definition& next);
 
 // Whether these columns of the table's definition have the same values in `next`.
 bool keeps_columns(const table_state& table, std::span<const std::uint16_t> columns,

@@ -33,9 +33,12 @@ void table_events::follow_change(table_state& table, const table_definition& nex
     const auto change = compare_definitions(table, next, task_.settings.events);
     if (!change.is_any && change.effect == row_effect::none) return;
     // A logged statement that changes rows has queued a read.
+    const auto reads_all = [](const auto& each) {
+        return each.is_required() && each.after.empty();
+    };
     const bool is_unexplained = table.ddl.may_be_unlogged &&
-                                std::ranges::none_of(table.reads, &pending_read::is_required) &&
-                                may_change_rows(*table.definition, next);
+                                std::ranges::none_of(table.reads, reads_all) &&
+                                has_unlogged_columns(table, next);
     if (table.ddl.is_altered && !is_unexplained) {
         if (change.effect != row_effect::none)
             repair(table, change.effect, std::string(change.reason));
@@ -268,7 +271,8 @@ void table_events::renew(table_state& table, read_kind read) {
 }
 
 void table_events::resume_unread(table_state& table) {
-    table.is_present = table.ddl.is_altered = true;
+    table.is_present = true;
+    table.ddl.note_unknown_change();
     note_difference(
         table, "was not captured for a while, and the snapshot options do not allow reading it",
         true);
@@ -333,7 +337,7 @@ void table_events::reload(table_state& table, const std::string& reason) {
     else if (table.has_records)
         note_difference(table, reason + ", and its topic may keep deleted rows", true);
     // The lost changes may include DDL.
-    table.ddl.is_altered = true;
+    table.ddl.note_unknown_change();
     table.relation.reset();
     task_.tables.add_read(table, {read_kind::repair});
 }

@@ -38,6 +38,10 @@ struct ddl_marks {
     bool is_key_modified = false;  // a statement has modified a key column
     bool may_be_renamed = false;   // a RENAME has named it or a temporary table of its name
     bool may_be_unlogged = false;  // the source has moved to another server
+    std::vector<std::string> added_columns = {};  // in lower case; also by a rename
+    bool has_unknown_columns = false;             // it may have gained others
+
+    void note_unknown_change() { is_altered = has_unknown_columns = true; }
 };
 
 // The values in a table's record keys that may later be replaced or confused.
