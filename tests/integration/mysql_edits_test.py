@@ -428,6 +428,8 @@ def a_column_named_op_does_not_turn_a_view_into_a_log(shop):
     shop.more = shop.sink("copy", {**EVOLVING, "from": ["total"]})
     shop.run()
     shop.expect("select c, n::int from total", (2, 30))
+    # A projection has no state, so one step could otherwise write a row and its update.
+    shop.until(lambda: len(whole.rows) == 2, "the projection has the snapshot")
     shop.source("update items set n = 11 where id = 1; delete from items where id = 2")
     shop.expect("select c, n::int from total", (1, 11))
     shop.until(lambda: list(whole.rows.values()) == shop.answer(whole), "the projection is right")
