@@ -175,16 +175,18 @@ def a_rolling_schema_change_is_found_at_the_failover(shop):
     shop.capture = {"dsn": primary.dsn(replica)}
     shop.start_copy("items", "tags", "kept")
     shop.weir.stop()
-    shop.source("update items set n = 11 where id = 1; alter table kept add spare int")
+    shop.source("""update items set n = 11 where id = 1; alter table kept add spare int;
+        create table fresh like kept; insert into fresh(id) values (1)""")
     replica.catch_up(primary)
     replica.sql("""set sql_log_bin = 0, sql_mode = ''; alter table shop.tags modify s text not null;
-        alter table shop.items add z int as (n * 2) stored""")
+        alter table shop.items add z int as (n * 2) stored;
+        alter table shop.fresh add z int default 7""")
     primary.kill()
     replica.promote()
     shop.use(replica)
-    shop.source("alter table items add index (n)")
+    shop.source("alter table items add index (n); alter table fresh add index (spare)")
     shop.run()
-    shop.equal("items", "tags", "kept")
+    shop.equal("items", "tags", "kept", "fresh")
     shop.settle()
     assert shop.ids("kept") == [1]
 

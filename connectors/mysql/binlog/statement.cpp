@@ -42,7 +42,7 @@ bool is_nullable_type(token_reader tokens) {
 // Older rows have null in a new column, unless one of these words gives them a value.
 void read_added_column(token_reader& tokens, statement& into) {
     const bool is_list = tokens.is("(");
-    if (!is_list) into.added_columns.push_back(tokens.take().text);
+    if (!is_list) into.added_columns.push_back(tokens.take_column());
     // MariaDB checks JSON by a constraint, which the empty text of older rows violates.
     into.may_drop_rows |= has_ahead(tokens, "json") && has_ahead(tokens, "not default");
     for (const int level = tokens.depth();
@@ -55,8 +55,13 @@ void read_added_column(token_reader& tokens, statement& into) {
         const bool precedes_column = is_list && tokens.is(tokens.depth() == level ? "(" : ",") &&
                                      tokens.depth() <= level + 1;
         if (!is_list) tokens.accept("after");
+        // Only KEY without UNIQUE makes the column NOT NULL.
+        if (tokens.accept("unique")) {
+            tokens.accept("key");
+            continue;
+        }
         tokens.take();
-        if (precedes_column) into.added_columns.push_back(tokens.peek().text);
+        if (precedes_column) into.added_columns.push_back(token_reader(tokens).take_column());
         if (has_value || (is_default && !tokens.is("null")))
             raise_effect(into, row_effect::changes_values);
     }

@@ -320,8 +320,8 @@ void opening::follow_earlier_start(table_state& table) {
 
 void opening::follow_server_change(table_state& table, std::string_view engine) {
     // A rolling schema change alters each server without its binlog.
+    table.ddl.may_be_unlogged |= has_other_server_;
     if (has_other_server_ && table.is_present) {
-        table.ddl.may_be_unlogged = true;
         table.relation.reset();
         task_.tables.add_read(table, {read_kind::definition});
     }

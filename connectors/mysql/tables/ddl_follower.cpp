@@ -59,7 +59,7 @@ bool may_have_column(const table_state& table, const std::string& column) {
     const auto is_same = [&](const column_definition& each) {
         return base::equals_ignoring_case(each.name, column);
     };
-    return !table.definition || table.ddl.has_unknown_columns ||
+    return !table.definition || table.ddl.has_unknown_columns || table.ddl.may_be_unlogged ||
            std::ranges::count(table.ddl.added_columns, base::lower(column)) > 0 ||
            std::ranges::any_of(table.definition->columns, is_same);
 }

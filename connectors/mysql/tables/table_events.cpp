@@ -256,6 +256,7 @@ void table_events::renew(table_state& table, read_kind read) {
     }
     table = {.name = table.name,
              .id = ++task_.stored.last_table_id,
+             .ddl = {.may_be_unlogged = table.ddl.may_be_unlogged},
              .column_aliases = table.column_aliases,
              .table_aliases = table.table_aliases,
              .hidden_columns = table.hidden_columns,

@@ -143,11 +143,11 @@ TEST(mysql_statement, alter_keeps_rows_only_if_that_is_certain) {
             "add column if not exists `not` int after id", "add unique (a, b), algorithm=inplace",
             "engine=InnoDB", "alter engine set default 1", "alter a set default 1",
             "rename index a to b", "add a timestamp null", "add a timestamp(3) null default null",
-            "optimize partition p0, p1", "add c int after timestamp",
+            "optimize partition p0, p1", "add a int unique key", "add c int after timestamp",
             "add index (n), alter n set default 3"});
-    EXPECT_EQ(
-        parsed("alter table t add a int after z, add (b decimal(9,2), `c` int)").added_columns,
-        (std::vector<std::string>{"a", "b", "c"}));
+    EXPECT_EQ(parsed("alter table t add t.a int after z, add (b decimal(9,2) unique, t.`c` int)")
+                  .added_columns,
+              (std::vector<std::string>{"a", "b", "c"}));
     expect(
         row_effect::changes_values,
         {"add a int not null", "add a int default 1", "add (a int, b int as (1))", "add a serial",
