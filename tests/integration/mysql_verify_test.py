@@ -133,6 +133,21 @@ def cutover_finds_types_and_defaults_that_have_changed(shop):
 
 
 @full_scenario
+def local_times_are_not_taken_for_utc_in_silence(shop):
+    shop.source("""create table t(id int primary key, own datetime, later timestamp null);
+        insert into t values (1, '2020-01-01 10:00', '2020-01-01 10:00')""")
+    shop.target("create schema shop; create table shop.t(id int primary key, own timestamptz)")
+    shop.start_copy(**{"schema.evolution": "basic"})
+    shop.expect("select id from shop.t", 1)
+    shop.source("alter table t modify later datetime")
+    shop.until(lambda: all(f"column {each} of table shop.t has a time zone" in shop.weir.page(
+        "/health") for each in ("own", "later")), "both problems")
+    text = verb(shop, "cutover", 1)
+    shop.target("".join(line.partition("in the target, run: ")[2] for line in text.splitlines()))
+    shop.equal("t")
+
+
+@full_scenario
 def cutover_keeps_the_moment_of_a_default_and_skips_views(shop):
     shop.source("""set time_zone = '+09:00'; create table terms(id int primary key,
         ends timestamp(3) not null default '2030-01-01 00:00:00.5'); set time_zone = '+00:00';

@@ -199,6 +199,8 @@ void read_alter(token_reader& tokens, statement& into) {
         read_alter_clause(tokens, into);
         if (tokens.find(",")) tokens.take();
     }
+    // The server has parsed the statement with another sql_mode than it has logged.
+    if (tokens.has_open_quote()) raise_effect(into, row_effect::replaces_rows);
     // The default may be that of the new column.
     if (sets_default && !into.added_columns.empty()) raise_effect(into, row_effect::changes_values);
 }

@@ -79,6 +79,7 @@ token_reader::token token_reader::read_quoted(char quote) {
         else
             break;
     }
+    has_open_quote_ = at >= rest_.size();
     rest_.remove_prefix(std::min(at + 1, rest_.size()));
     return out;
 }

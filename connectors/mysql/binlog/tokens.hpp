@@ -36,6 +36,8 @@ class token_reader {
     bool at_end() const { return next_.is == kind::end; }
     // The parentheses that are open before the next token.
     int depth() const { return depth_; }
+    // Whether the text has ended within quotes.
+    bool has_open_quote() const { return has_open_quote_; }
 
     // Whether the next token is one of these words or symbols, which have blanks between them.
     bool is(std::string_view words) const;
@@ -59,6 +61,7 @@ class token_reader {
     std::string_view database_;
     dialect syntax_;
     bool is_in_comment_ = false;  // inside /*! ... */, whose text the server executes
+    bool has_open_quote_ = false;
     int depth_ = 0;
     token next_;
 };

@@ -112,6 +112,11 @@ bool widens(std::pair<std::string_view, std::string_view> types) {
            to == "text";
 }
 
+bool takes_for_utc(const target_column& column, std::string_view type) {
+    return column.cast_type == "timestamp with time zone" && type.starts_with("timestamp") &&
+           type.ends_with("without time zone");
+}
+
 bool rounds(const target_column& column, std::string_view type) {
     type = element_of(type);
     const auto stored = element_of(column.cast_type);
@@ -294,10 +299,19 @@ std::vector<std::string> mismatches_of(const outline_change& change, const targe
     const bool is_exact = change.now.is_exact;
     for (const auto& each : change.now.columns) {
         const auto index = table.index_of(each.name);
-        if (!index || change.before.find(each.name) != nullptr) continue;
+        if (!index) continue;
         const auto& column = table.columns[*index];
         const auto& type = each.base_type();
-        if (column.base_type == type) continue;
+        const auto* earlier = change.before.find(each.name);
+        // Debezium's JDBC sink writes such times as UTC too, so they are no problem at a takeover.
+        const bool is_new_type = earlier != nullptr ? !earlier->has_type_of(each) : is_exact;
+        if (is_new_type && takes_for_utc(column, type))
+            out.push_back("column " + each.name + " of table " + table.name.text() +
+                          " has a time zone, so it takes the source's local times for UTC; run: "
+                          "ALTER TABLE " +
+                          table.name.quoted() + " ALTER COLUMN " + column.quoted + " TYPE " + type +
+                          "; ");
+        if (earlier != nullptr || column.base_type == type) continue;
         const bool is_number =
             column.family == type_family::number || column.family == type_family::decimal;
         // Without `exact`, a string may be a decimal, and encoded_bytes_of() reports bytes.

@@ -13,6 +13,8 @@ inline bool may_name_large_object(std::string_view type) {
 
 // Whether each value of the first type keeps its meaning in the second.
 bool widens(std::pair<std::string_view, std::string_view> types);
+// Whether the column has a time zone, and this type has none.
+bool takes_for_utc(const target_column& column, std::string_view type);
 // Whether the column may round a value of this type.
 bool rounds(const target_column& column, std::string_view type);
 
@@ -38,7 +40,8 @@ std::string exposure_of(const outline_change& change, const sink_options& option
 // finer.
 std::vector<std::string> roundings_of(const outline_change& change, const target_table& table,
                                       bool is_captured);
-// Like roundings_of(), for each new column of the records whose column existed with an unfit type.
+// Like roundings_of(), for each new column of the records whose column existed with an unfit type,
+// and for each that has lost its time zone.
 std::vector<std::string> mismatches_of(const outline_change& change, const target_table& table);
 // Whether two programs may store different values in the column for one value of the records.
 bool has_several_notations(const outline_column& records, const target_column& column);

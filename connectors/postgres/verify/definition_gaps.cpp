@@ -120,6 +120,15 @@ class gap_finder {
         const auto plain = without_modifier(type);
         if (type.empty() || type == copy.type || plain == copy.type) return;
         const auto index = copy_.stored.index_of(copy.name);
+        if (index && takes_for_utc(copy_.stored.columns[*index], type)) {
+            const auto column = connection::identifier(copy.name);
+            out_.push_back({remedy::required,
+                            "column " + copy.name +
+                                " has a time zone, and has taken the source's local times for UTC",
+                            alter_ + "ALTER " + column + " TYPE " + type + " USING " + column +
+                                " AT TIME ZONE 'UTC';"});
+            return;
+        }
         const bool is_rounded = index && rounds_writes(copy_.stored.columns[*index], type);
         if (!is_rounded && widens({plain, copy.type})) return;
         const bool is_same_kind =

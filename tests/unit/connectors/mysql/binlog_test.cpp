@@ -154,11 +154,12 @@ TEST(mysql_statement, alter_keeps_rows_only_if_that_is_certain) {
          "add c int, alter c set default 5", "modify a bigint", "drop b, change a a text",
          "rename column a to b", "convert to character set latin1", "unheard of", "add a timestamp",
          "add a timestamp default null", "add (a timestamp, b int null)"});
-    expect(row_effect::replaces_rows, {"drop partition p0, p1", "truncate partition all",
-                                       "reorganize partition p into (partition q values in (1))",
-                                       "reorganize partition o, p into (partition q values in (1))",
-                                       "modify id int as (a + 1) stored", "import tablespace",
-                                       "engine = blackhole", "comment 'x' engine blackhole"});
+    expect(row_effect::replaces_rows,
+           {"drop partition p0, p1", "truncate partition all",
+            "reorganize partition p into (partition q values in (1))",
+            "reorganize partition o, p into (partition q values in (1))",
+            "modify id int as (a + 1) stored", "import tablespace", "engine = blackhole",
+            R"(add y int comment 'C:\', add z int default 3)", "comment 'x' engine blackhole"});
     EXPECT_EQ(parsed("alter ignore table t add unique (a)").effect, row_effect::replaces_rows);
 }
 
