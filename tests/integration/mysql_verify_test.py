@@ -134,17 +134,23 @@ def cutover_finds_types_and_defaults_that_have_changed(shop):
 
 @full_scenario
 def local_times_are_not_taken_for_utc_in_silence(shop):
-    shop.source("""create table t(id int primary key, own datetime, later timestamp null);
-        insert into t values (1, '2020-01-01 10:00', '2020-01-01 10:00')""")
+    shop.source("""create table t(id int primary key, own datetime default '2020-01-01 10:00',
+        later timestamp null); insert into t(id, later) values (1, '2020-01-01 10:00')""")
     shop.target("create schema shop; create table shop.t(id int primary key, own timestamptz)")
     shop.start_copy(**{"schema.evolution": "basic"})
     shop.expect("select id from shop.t", 1)
     shop.source("alter table t modify later datetime")
-    shop.until(lambda: all(f"column {each} of table shop.t has a time zone" in shop.weir.page(
-        "/health") for each in ("own", "later")), "both problems")
+    shop.until(lambda: "a time zone in later, own" in shop.weir.page("/health"), "the problem")
     text = verb(shop, "cutover", 1)
+    shop.more = shop.sink("copy", {"datetime_is_utc": True})
+    shop.restart()
+    verb(shop, "cutover", 0)
+    assert "time zone" not in shop.weir.page("/health")
     shop.target("".join(line.partition("in the target, run: ")[2] for line in text.splitlines()))
     shop.equal("t")
+    verb(shop, "cutover", 0)
+    assert shop.target("""set timezone = 'Asia/Tokyo'; insert into shop.t(id) values (2)
+        returning own::text""") == [("2020-01-01 10:00:00",)]
 
 
 @full_scenario

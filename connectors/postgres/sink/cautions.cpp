@@ -294,24 +294,29 @@ bool has_several_notations(const outline_column& records, const target_column& c
            type == "interval" || type == "bytea";
 }
 
+std::vector<std::string> zoned_columns_of(const outline_change& change, const target_table& table) {
+    std::vector<std::string> out;
+    for (const auto& each : change.now.columns) {
+        const auto index = table.index_of(each.name);
+        const auto* earlier = change.before.find(each.name);
+        // Debezium's JDBC sink writes such times as UTC too, so they are no problem at a takeover.
+        const bool is_new_type =
+            earlier != nullptr ? !earlier->has_type_of(each) : change.now.is_exact;
+        if (is_new_type && index && takes_for_utc(table.columns[*index], each.base_type()))
+            out.push_back(each.name);
+    }
+    return out;
+}
+
 std::vector<std::string> mismatches_of(const outline_change& change, const target_table& table) {
     std::vector<std::string> out;
     const bool is_exact = change.now.is_exact;
     for (const auto& each : change.now.columns) {
         const auto index = table.index_of(each.name);
-        if (!index) continue;
+        if (!index || change.before.find(each.name) != nullptr) continue;
         const auto& column = table.columns[*index];
         const auto& type = each.base_type();
-        const auto* earlier = change.before.find(each.name);
-        // Debezium's JDBC sink writes such times as UTC too, so they are no problem at a takeover.
-        const bool is_new_type = earlier != nullptr ? !earlier->has_type_of(each) : is_exact;
-        if (is_new_type && takes_for_utc(column, type))
-            out.push_back("column " + each.name + " of table " + table.name.text() +
-                          " has a time zone, so it takes the source's local times for UTC; run: "
-                          "ALTER TABLE " +
-                          table.name.quoted() + " ALTER COLUMN " + column.quoted + " TYPE " + type +
-                          "; ");
-        if (earlier != nullptr || column.base_type == type) continue;
+        if (column.base_type == type) continue;
         const bool is_number =
             column.family == type_family::number || column.family == type_family::decimal;
         // Without `exact`, a string may be a decimal, and encoded_bytes_of() reports bytes.

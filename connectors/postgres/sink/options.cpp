@@ -38,6 +38,11 @@ constexpr sdk::option sink_option_rows[] = {
      .initial = "false",
      .text = "The character NUL is written as U+FFFD. Unless this is set, that is a problem in the "
              "copy of a MySQL table."},
+    {.name = "datetime_is_utc",
+     .type = WEIR_OPTION_BOOLEAN,
+     .initial = "false",
+     .text = "Whether MySQL's DATETIME columns hold UTC. Otherwise it is a problem if their copy "
+             "is a timestamptz."},
     {.name = "fill_record_columns",
      .type = WEIR_OPTION_BOOLEAN,
      .initial = "true",
@@ -283,6 +288,7 @@ sink_options read_sink_options(const sdk::settings& given) {
         given.has("use_field_defaults") && given.boolean("use_field_defaults");
     out.fills_record_columns =
         !given.has("fill_record_columns") || given.boolean("fill_record_columns");
+    out.is_datetime_utc = given.has("datetime_is_utc") && given.boolean("datetime_is_utc");
     out.accepts_nul = given.has("accept_nul") && given.boolean("accept_nul");
     out.keeps_marked_rows = given.has("keep_marked_rows") && given.boolean("keep_marked_rows");
     if (given.has("unavailable.value.placeholder"))

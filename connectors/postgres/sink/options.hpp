@@ -57,6 +57,7 @@ struct sink_options {
     bool keeps_marked_rows = false;
     bool uses_field_defaults = false;
     bool accepts_nul = false;
+    bool is_datetime_utc = false;
     bool fills_record_columns = true;
     std::optional<std::string> placeholder = {};  // unavailable.value.placeholder
     // For a `table` without a schema; find_default_schema() sets the other two.

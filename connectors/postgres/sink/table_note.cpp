@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/text/lists.hpp"
 #include "connectors/postgres/sink/outline.hpp"
 
 namespace weir::connectors::postgres {
@@ -177,6 +178,8 @@ table_note table_note::from_json(const std::string& text) {
     out.former_sink = from["former_sink"].string();
     out.difference = from["difference"].string();
     out.is_of_mysql = from["mysql"].is_true();
+    for (const auto& each : from["zoned_columns"].items())
+        out.zoned_columns.emplace(each.string());
     out.has_nul = from["nul"].is_true();
     out.has_nul_key = from["nul_key"].is_true();
     out.has_fffd_key = from["fffd_key"].is_true();
@@ -221,6 +224,9 @@ std::string table_note::json() const {
     if (!former_sink.empty()) out.set("former_sink", former_sink);
     if (!difference.empty()) out.set("difference", difference);
     if (is_of_mysql) out.set("mysql", true);
+    if (!zoned_columns.empty())
+        out.set("zoned_columns", base::json::value::array_of(
+                                     std::vector(zoned_columns.begin(), zoned_columns.end())));
     if (has_nul) out.set("nul", true);
     if (has_nul_key) out.set("nul_key", true);
     if (has_fffd_key) out.set("fffd_key", true);
@@ -306,6 +312,12 @@ std::string skipped_data(const stored_table& feed, const table_note& note,
                ", which deletes them. If they are closed windows of a view, reset that view first";
     }
     if (auto text = skipped_changes(feed, note, options); !text.empty()) return text;
+    if (!note.zoned_columns.empty() && !options.is_datetime_utc)
+        return table + " has a time zone in " + base::join(note.zoned_columns, ", ") +
+               ", so it takes the source's DATETIME for UTC. If that is right, set datetime_is_utc "
+               "= true; "
+               "otherwise change the type to timestamp, and then " +
+               reset;
     if (!note.has_nul || options.accepts_nul) return {};
     return table +
            " has had U+FFFD in place of the character NUL, which Postgres cannot store in text; "

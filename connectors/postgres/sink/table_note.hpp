@@ -44,6 +44,7 @@ struct table_note {
     bool has_former_rows = false;       // from a topic that has left `from`
     bool has_missed_changes = false;    // while the option `table` named another one
     std::set<std::string> skipped_columns = {};
+    std::set<std::string> zoned_columns = {};  // have taken a DATETIME for UTC
     // The tables that the feed wrote earlier; true: the table has missed a change.
     std::map<std::string, bool> left_tables = {};
     // The rows of that topic are older than this transaction. 0: no scan is due.

@@ -36,7 +36,10 @@ std::optional<std::string> constant_in(std::string_view sql) {
     if (!sql.starts_with('\'')) return std::nullopt;
     std::string out;
     for (std::size_t at = 1; at < sql.size(); ++at) {
-        if (sql[at] == '\'' && !sql.substr(++at).starts_with('\'')) break;
+        if (sql.substr(at).starts_with("''"))
+            ++at;
+        else if (sql[at] == '\'')
+            break;
         out += sql[at];
     }
     return out;
@@ -105,7 +108,7 @@ class gap_finder {
         if (source["is_required"].is_true() && !copy->is_required)
             out_.push_back({remedy::optional, "column " + name + " is NOT NULL only in the source",
                             alter + " SET NOT NULL;"});
-        compare_type(std::string(source["type"].string()), *copy);
+        compare_type(source, *copy);
         if (source["next_value"].is_string())
             return add_counter(*copy, std::string(source["next_value"].string()));
         if (!source["expression"].is_string()) return compare_default(source, *copy);
@@ -116,19 +119,13 @@ class gap_finder {
     }
 
     // The rows may be equal so far. Postgres refuses a value that is too large, but rounds others.
-    void compare_type(const std::string& type, const copy_definition::column& copy) {
+    void compare_type(const tree& source, const copy_definition::column& copy) {
+        const std::string type(source["type"].string());
         const auto plain = without_modifier(type);
         if (type.empty() || type == copy.type || plain == copy.type) return;
         const auto index = copy_.stored.index_of(copy.name);
-        if (index && takes_for_utc(copy_.stored.columns[*index], type)) {
-            const auto column = connection::identifier(copy.name);
-            out_.push_back({remedy::required,
-                            "column " + copy.name +
-                                " has a time zone, and has taken the source's local times for UTC",
-                            alter_ + "ALTER " + column + " TYPE " + type + " USING " + column +
-                                " AT TIME ZONE 'UTC';"});
-            return;
-        }
+        if (index && takes_for_utc(copy_.stored.columns[*index], type))
+            return remove_zone(source, copy);
         const bool is_rounded = index && rounds_writes(copy_.stored.columns[*index], type);
         if (!is_rounded && widens({plain, copy.type})) return;
         const bool is_same_kind =
@@ -141,6 +138,21 @@ class gap_finder {
                             (is_rounded ? ", which rounds the source's " : ", and in the source ") +
                             type,
                         is_rounded || is_same_kind ? sql : ""});
+    }
+
+    void remove_zone(const tree& source, const copy_definition::column& copy) {
+        if (copy_.is_datetime_utc) return;
+        const auto column = connection::identifier(copy.name);
+        auto sql = alter_ + "ALTER " + column + " TYPE " + std::string(source["type"].string()) +
+                   " USING " + column + " AT TIME ZONE 'UTC';";
+        // A constant would keep its zone. The next cutover sets it again.
+        if (source["default"].is_string())
+            sql += " " + alter_ + "ALTER " + column + " DROP DEFAULT;";
+        out_.push_back({remedy::required,
+                        "column " + copy.name +
+                            " has a time zone, and has taken the source's DATETIME for UTC; "
+                            "if that is right, set datetime_is_utc = true on the sink",
+                        std::move(sql)});
     }
 
     std::string cast_type_of(const copy_definition::column& copy) const {

@@ -30,6 +30,7 @@ struct copy_definition {
     std::vector<index> indexes = {};
     std::vector<std::vector<std::string>> foreign_keys = {};  // their referring columns
     target_table stored = {};
+    bool is_datetime_utc = false;  // the sink's option
     // Whether two input texts are the same value of the type.
     std::function<bool(const std::string& type, const std::pair<std::string, std::string>& texts)>
         is_same_value = {};

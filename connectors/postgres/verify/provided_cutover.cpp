@@ -65,7 +65,9 @@ database_result<copy_definition> provided_cutover::read_copy(const target_name& 
     if (!keys) return std::unexpected(keys.error());
     const auto stored = read_target_table(servers_.copy, name);
     if (!stored) return std::unexpected(stored.error());
-    copy_definition out = {.name = name, .stored = stored->value_or(target_table())};
+    copy_definition out = {.name = name,
+                           .stored = stored->value_or(target_table()),
+                           .is_datetime_utc = servers_.sink.is_datetime_utc};
     out.is_same_value = [this](const std::string& type, const auto& texts) {
         const auto rows = servers_.copy.query("SELECT WHERE $1::" + type + " = $2::" + type,
                                               {texts.first, texts.second});
