@@ -379,9 +379,11 @@ def a_chosen_key_must_be_unique_and_is_followed(shop):
     assert "absent" in shop.check(shop.text(), "--connect")[1]
     shop.start_copy("items")
     shop.reports("no unique index of shop.items")
-    shop.source("alter table items modify n varchar(9)")
-    shop.until(lambda: shop.events("items", "t"), "a truncate event")
     shop.source("create unique index chosen on items(n)")
+    shop.settle()
+    shop.reports("no unique index of shop.items", "NOT NULL")
+    shop.source("alter table items modify n varchar(9) not null")
+    shop.until(lambda: shop.events("items", "t"), "a truncate event")
     shop.until(lambda: "no unique index" not in shop.source_problems(), "the problem has ended")
     shop.source("drop index chosen on items")
     shop.reports("no unique index of shop.items")

@@ -210,6 +210,12 @@ def an_offset_that_cannot_work_is_refused(shop):
     refuses({**stored["offset"], "pos": 4}, "would have no effect")
     refuses({"file": file, "pos": -5}, "must be null")
     refuses({"file": file, "pos": 10 ** 9}, "ends before")
+    # As the offset of a replica, which has the id of this server but its own files.
+    shop.source("insert into items(id) values (4); flush binary logs")
+    later = {"file": shop.source("show binary logs")[-1][0], "pos": 4,
+             "server_id": shop.source("select @@server_id")[0][0]}
+    shop.source("insert into items(id) values (5)")
+    refuses({**stored["offset"], **later}, "do not fit")
 
 
 @scenario

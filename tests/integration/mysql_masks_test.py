@@ -323,4 +323,15 @@ def a_query_gets_no_mask_for_a_column_that_only_it_has(shop):
     shop.equal("report")
 
 
+@scenario
+def a_truncated_column_that_is_no_text_is_a_problem(shop):
+    shop.source(USERS)
+    shop.capture = {"columns.truncate": {"shop.users.email": 3}}
+    shop.start_copy()
+    shop.expect("select email from shop.users", "pri")
+    assert not shop.source_problems()
+    shop.source("alter table users modify email varbinary(40)")
+    shop.reports("column email of shop.users is no text")
+
+
 main()

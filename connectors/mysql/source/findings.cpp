@@ -309,15 +309,20 @@ std::string key_problem(const table_name& name, const described_table& table,
     std::vector<std::string> key;
     for (const auto index : record_key(relation, options))
         key.push_back(relation.columns[index].name);
+    // A unique index allows any number of nulls.
+    const auto& columns = table.definition.columns;
+    const auto is_key_part = [&](const std::string& each) {
+        const auto column = std::ranges::find(columns, each, &column_definition::name);
+        return std::ranges::count(key, each) > 0 && column != columns.end() && !column->is_nullable;
+    };
     const auto is_covered = [&](const auto& index) {
-        return std::ranges::all_of(
-            index.second, [&](const auto& each) { return std::ranges::count(key, each) > 0; });
+        return std::ranges::all_of(index.second, is_key_part);
     };
     if (std::ranges::any_of(table.unique_indexes, is_covered)) return {};
     return "no unique index of " + name.text() + " covers its record key (" +
            base::join(key, ", ") +
            "), so a copy keeps only one of the rows with the same key; add the primary key to "
-           "message.key.columns, or create a unique index";
+           "message.key.columns, or create a unique index on NOT NULL columns";
 }
 
 std::vector<finding> setting_findings(const server_facts& facts, const source_settings& settings,

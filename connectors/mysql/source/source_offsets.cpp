@@ -5,6 +5,7 @@
 
 #include "base/json/value.hpp"
 #include "connect/sdk/host_settings.hpp"
+#include "connectors/mysql/server/binlog_feed.hpp"
 #include "connectors/mysql/source/resume.hpp"
 #include "connectors/mysql/source/source.hpp"
 
@@ -95,9 +96,17 @@ sdk::outcome move_position(const sdk::host& host, const source_settings& setting
             R"(The offset has the stored "gtids", which decide where the source continues, so )"
             R"(another "file" or "pos" would have no effect. Change "gtids" too, or leave it out)");
     const auto verdict = judge_resume(stored, *facts);
-    if (verdict.is == resume_verdict::kind::continues) return sdk::ok();
-    return sdk::fatal("The source cannot continue at this offset: " + verdict.reason +
-                      ". The position is unchanged; to read the tables again, delete the offsets");
+    if (verdict.is != resume_verdict::kind::continues)
+        return sdk::fatal(
+            "The source cannot continue at this offset: " + verdict.reason +
+            ". The position is unchanged; to read the tables again, delete the offsets");
+    // The offset of a replica has the server_id of its primary.
+    if (stored.by_gtid || gtids->empty() || !facts->has_gtids() ||
+        !contradicts_gtids(**server, *stored.reached).value_or(false))
+        return sdk::ok();
+    return sdk::fatal(
+        R"(The offset's "file" and "pos" do not fit its "gtids" on this server. If it comes from )"
+        R"(another server, leave out "server_id", "event" and "row"; otherwise leave out "gtids")");
 }
 
 }  // namespace

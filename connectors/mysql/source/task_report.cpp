@@ -157,7 +157,7 @@ void task_report::set_problem() {
             !progress->second.error.empty())
             add(progress->second.error);
         if (!table.is_present || task_.settings.accepts_differences) continue;
-        if (!table.field_collision.empty()) add(table.field_collision);
+        if (!table.field_problem.empty()) add(table.field_problem);
         if (table.has_skipped_rows)
             add("table " + name.text() +
                 " had to be read again, but snapshot.filter may skip rows "

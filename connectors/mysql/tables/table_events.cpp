@@ -74,7 +74,7 @@ void table_events::adopt(table_state& table, const table_definition& definition,
     const auto& options = task_.settings.events;
     table.record_key = record_key(*table.relation, options);
     note_hidden_columns(table, options.columns);
-    check_field_names(table, *table.relation);
+    check_fields(table, *table.relation);
     const auto& schema = task_.writer->schema_of(*table.relation);
     std::tie(table.row_digest, table.key_digest) =
         option_digests(*table.relation, schema, task_.settings);
@@ -91,11 +91,17 @@ void table_events::adopt(table_state& table, const table_definition& definition,
         write_definition(table, json, begins_snapshot);
 }
 
-void table_events::check_field_names(table_state& table, const cdc::relation& relation) {
-    auto collision = find_field_collision(relation, task_.settings.events);
-    if (collision == table.field_collision) return;
-    if (!collision.empty()) task_.host.warn(collision);
-    table.field_collision = std::move(collision);
+void table_events::check_fields(table_state& table, const cdc::relation& relation) {
+    auto problem = find_field_collision(relation, task_.settings.events);
+    for (const auto& each : task_.writer->schema_of(relation).rows().columns) {
+        if (!problem.empty() || each.change == nullptr || can_truncate(each.with)) continue;
+        problem = "column " + relation.columns[each.index].name + " of " + table.name.text() +
+                  " is no text, so it cannot be truncated, and its records have the whole value; "
+                  "mask, hash or exclude it instead";
+    }
+    if (problem == table.field_problem) return;
+    if (!problem.empty()) task_.host.warn(problem);
+    table.field_problem = std::move(problem);
     task_.tables.note_status(table);
 }
 
@@ -415,7 +421,7 @@ void table_events::follow_options(table_state& table) {
                "has had changes that skipped.operations left out");
     if (table.row_digest.empty()) return;
     const auto relation = describe(table);
-    check_field_names(table, relation);
+    check_fields(table, relation);
     const auto [row, key] = option_digests(relation, task_.writer->schema_of(relation), settings);
     if (row == table.row_digest && key == table.key_digest) return;
     const bool lacks_deletes = note_route(table, relation);

@@ -68,7 +68,7 @@ class table_events {
     // Stores where its records go, and through which steps. Returns whether the destination may
     // lack deletes: it is a former one, or a step that may have dropped them is gone.
     bool note_route(table_state& table, const cdc::relation& relation) const;
-    void check_field_names(table_state& table, const cdc::relation& relation);
+    void check_fields(table_state& table, const cdc::relation& relation);
     void note_left_topic(const table_state& table);
     void follow_left_topic(table_state& table);
     void follow_filter(table_state& table);

@@ -92,7 +92,7 @@ struct table_state {
     std::uint64_t epoch = 0;  // grows when a running read must begin again
     std::string written_definition = {};
     std::vector<std::size_t> required_dates = {};  // columns whose NOT NULL the definition has
-    std::string field_collision = {};              // see cdc::find_field_collision()
+    std::string field_problem = {};                // a collision of names, or a rule without effect
     bool was_truncated = false;
     // The end of the binlog when a REPAIR TABLE was ignored, because the catalog showed InnoDB.
     binlog_place ignored_repair_end = {};
