@@ -44,7 +44,7 @@ struct table_note {
     bool has_former_rows = false;       // from a topic that has left `from`
     bool has_missed_changes = false;    // while the option `table` named another one
     std::set<std::string> skipped_columns = {};
-    std::set<std::string> zoned_columns = {};  // have taken a DATETIME for UTC
+    std::set<std::string> zoned_columns = {};  // timestamptz columns that got a DATETIME
     // The tables that the feed wrote earlier; true: the table has missed a change.
     std::map<std::string, bool> left_tables = {};
     // The rows of that topic are older than this transaction. 0: no scan is due.
@@ -64,7 +64,7 @@ struct table_note {
     bool has_repeated_rows = false;  // see keyless_loads
     bool awaits_load = false;        // the table has rows, but the feed has written none
     bool was_filled = false;         // the former rows are older than the sink's first load
-    bool is_of_mysql = false;        // by a definition
+    bool is_of_mysql = false;        // a definition has come from MySQL
     bool has_nul = false;            // a value of a MySQL table has had NUL
     bool has_nul_key = false;        // a key has had NUL, which the sink has written as U+FFFD
     bool has_fffd_key = false;       // a key has had U+FFFD itself

@@ -116,6 +116,9 @@ void check_values(table_notes& notes, table_feed& feed, sink_row row) {
 void check_existing_columns(table_notes& notes, table_feed& feed, const outline_change& change) {
     for (const auto& each : mismatches_of(change, feed.table->writer->table()))
         notes.note_difference(*feed.noted, each);
+    const auto is_dropped = [&](const auto& each) { return change.now.find(each) == nullptr; };
+    if (std::erase_if(feed.noted->note.zoned_columns, is_dropped) > 0)
+        notes.note_change(*feed.noted);
     for (const auto& each : zoned_columns_of(change, feed.table->writer->table())) {
         if (feed.noted->note.zoned_columns.insert(each).second) notes.note_change(*feed.noted);
     }

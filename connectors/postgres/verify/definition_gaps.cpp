@@ -120,12 +120,14 @@ class gap_finder {
 
     // The rows may be equal so far. Postgres refuses a value that is too large, but rounds others.
     void compare_type(const tree& source, const copy_definition::column& copy) {
-        const std::string type(source["type"].string());
+        std::string type(source["type"].string());
+        const auto index = copy_.stored.index_of(copy.name);
+        if (index && takes_for_utc(copy_.stored.columns[*index], type)) {
+            if (!copy_.is_datetime_utc) return remove_zone(source, copy);
+            type = type.substr(0, type.find(" without")) + " with time zone";
+        }
         const auto plain = without_modifier(type);
         if (type.empty() || type == copy.type || plain == copy.type) return;
-        const auto index = copy_.stored.index_of(copy.name);
-        if (index && takes_for_utc(copy_.stored.columns[*index], type))
-            return remove_zone(source, copy);
         const bool is_rounded = index && rounds_writes(copy_.stored.columns[*index], type);
         if (!is_rounded && widens({plain, copy.type})) return;
         const bool is_same_kind =
@@ -141,7 +143,6 @@ class gap_finder {
     }
 
     void remove_zone(const tree& source, const copy_definition::column& copy) {
-        if (copy_.is_datetime_utc) return;
         const auto column = connection::identifier(copy.name);
         auto sql = alter_ + "ALTER " + column + " TYPE " + std::string(source["type"].string()) +
                    " USING " + column + " AT TIME ZONE 'UTC';";

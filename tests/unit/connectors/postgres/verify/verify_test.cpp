@@ -78,6 +78,20 @@ TEST(definition_gaps, a_column_that_rounds_is_not_safe) {
     EXPECT_FALSE(is_safe(R"x("type": "numeric(16,2)")x", {"a", "double precision"}));
 }
 
+TEST(definition_gaps, a_datetime_in_utc_may_still_be_rounded) {
+    constexpr auto type = "timestamp(0) with time zone";
+    copy_definition copy = {.name = {"s", "t"}, .columns = {{"a", type}}, .is_datetime_utc = true};
+    copy.stored.columns.push_back({.name = "a",
+                                   .cast_type = "timestamp with time zone",
+                                   .family = type_family::timestamp,
+                                   .base_type = type});
+    const auto gaps = gaps_of(
+        R"x({"columns": [{"name": "a", "type": "timestamp(6) without time zone"}]})x", copy);
+    ASSERT_EQ(gaps.size(), 1U);
+    EXPECT_EQ(gaps[0].needs, definition_gap::remedy::required);
+    EXPECT_TRUE(gaps[0].sql.ends_with("TYPE timestamp(6) with time zone;"));
+}
+
 TEST(definition_gaps, another_default_is_not_safe) {
     const auto with = [](const char* sql) {
         return copy_definition::column{.name = "a", .type = "text", .default_sql = sql};
