@@ -211,11 +211,29 @@ def an_offset_that_cannot_work_is_refused(shop):
     refuses({"file": file, "pos": -5}, "must be null")
     refuses({"file": file, "pos": 10 ** 9}, "ends before")
     # As the offset of a replica, which has the id of this server but its own files.
-    shop.source("insert into items(id) values (4); flush binary logs")
+    shop.source("create table a(n int); create table b(n int); flush binary logs")
     later = {"file": shop.source("show binary logs")[-1][0], "pos": 4,
              "server_id": shop.source("select @@server_id")[0][0]}
     shop.source("insert into items(id) values (5)")
     refuses({**stored["offset"], **later}, "do not fit")
+    refuses({**stored["offset"], **later, "pos": 30}, "do not fit")
+
+
+@scenario
+def an_offset_after_ddl_may_lack_its_gtid(shop):
+    shop.source(ITEMS)
+    shop.start_copy("items")
+    shop.settle()
+    shop.weir.ask("PUT", "/connectors/shop/stop")
+    shop.until(lambda: shop.weir.state("shop") == "STOPPED", "the stop")
+    stored = json.loads(shop.weir.page("/connectors/shop/offsets"))["offsets"][0]
+    shop.source("create index by_n on items(n)")
+    file, size = shop.source("show binary logs")[-1][:2]
+    stored["offset"].update(file=file, pos=size, server_id=shop.source("select @@server_id")[0][0])
+    shop.source("insert into items(id) values (4)")
+    shop.weir.ask("PATCH", "/connectors/shop/offsets", {"offsets": [stored]})
+    shop.weir.ask("PUT", "/connectors/shop/resume")
+    shop.equal("items")
 
 
 @scenario

@@ -326,12 +326,15 @@ def a_query_gets_no_mask_for_a_column_that_only_it_has(shop):
 @scenario
 def a_truncated_column_that_is_no_text_is_a_problem(shop):
     shop.source(USERS)
-    shop.capture = {"columns.truncate": {"shop.users.email": 3}}
+    shop.capture = {"columns.truncate": {"shop.users.*": 3}, "on_difference": "accept"}
     shop.start_copy()
     shop.expect("select email from shop.users", "pri")
     assert not shop.source_problems()
     shop.source("alter table users modify email varbinary(40)")
-    shop.reports("column email of shop.users is no text")
+    shop.reports("shop.users have the whole values of email;")
+    shop.capture["columns.truncate"] = {"shop.users.id": 3}
+    shop.restart()
+    shop.reports("shop.users have the whole values of id;")
 
 
 main()

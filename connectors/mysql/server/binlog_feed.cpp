@@ -94,15 +94,12 @@ result<> check_anonymous_transactions(session& server, const binlog_point& from)
 result<bool> contradicts_gtids(session& server, const binlog_point& at) {
     const auto asked = request_binlog(server, {.from = at, .by_gtid = false, .waits = false});
     if (!asked) return pass(asked);
-    std::uint64_t distance = 1;  // from the last of the GTIDs
     while (true) {
         const auto bytes = server.next_event();
         if (!bytes) return pass(bytes);
         const auto next = read_event(*bytes);
         if (!next) return false;
         using enum event_type;
-        // The place may be within a transaction, which the GTIDs lack.
-        if (next->type == query || next->type == table_map) distance = 2;
         if (next->type != gtid && next->type != tagged_gtid && next->type != domain_gtid) continue;
         const auto first = read_gtid(*next);
         if (!first) return false;
@@ -112,8 +109,9 @@ result<bool> contradicts_gtids(session& server, const binlog_point& at) {
             return at.gtids.contains(id);
         };
         const auto number = first->id.number;
-        // A set without the first transaction of that server or domain is not whole.
-        return has(number + 1) || (has(1) && number > distance && !has(number - distance));
+        // Debezium's set may lack the transaction at the place. A set that lacks the first
+        // transaction of this server or domain shows nothing.
+        return has(number + 1) || (has(1) && number > 2 && !has(number - 2));
     }
 }
 

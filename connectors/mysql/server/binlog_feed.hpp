@@ -24,7 +24,7 @@ result<std::uint32_t> read_file_time(session& server, const std::string& file);
 // Fails with a gap if MySQL has logged a transaction without a GTID after this point, before any
 // that is not in its GTIDs. A request by GTID would skip it. The session is of no further use.
 result<> check_anonymous_transactions(session& server, const binlog_point& from);
-// Whether the next transaction after the point's place is clearly not the next after its GTIDs.
+// Whether the point's file and offset clearly name another place in the binlog than its GTIDs.
 // The session is of no further use.
 result<bool> contradicts_gtids(session& server, const binlog_point& at);
 

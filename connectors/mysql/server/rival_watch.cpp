@@ -8,7 +8,7 @@ namespace {
 constexpr std::int64_t check_every_us = 5'000'000;
 constexpr std::chrono::seconds rival_timeout{5};
 
-// Otherwise the server is unreachable, busy, starting, stopping or offline, which may pass.
+// Any failure counts, except that the server is unreachable, busy, starting, stopping or offline.
 bool is_refused_login(const error& failure) {
     constexpr unsigned passing_codes[] = {1040, 1047, 1053, 1927, 2002,
                                           2003, 2005, 2006, 2013, 3032};

@@ -49,7 +49,7 @@ struct server_facts {
     // By binlog_do_db or binlog_ignore_db.
     bool hides_database(std::string_view name) const;
     bool has_file(const std::string& name) const;
-    // What its own GTIDs name as their server.
+    // The server id or UUID in the GTIDs of its own transactions.
     std::string_view gtid_origin() const {
         return variable(is_mariadb ? "server_id" : "server_uuid");
     }
@@ -67,7 +67,7 @@ result<> check_identity(session& server, const std::string& identity);
 
 // The end of the binlog, without its GTIDs. Nothing later is visible to a read before this call.
 result<binlog_place> read_binlog_end(session& server);
-// In seconds by the server's clock; never too early.
+// When the server started, in seconds by its own clock. The result may be slightly late.
 result<std::int64_t> read_start_time(session& server);
 // MySQL's gtid_executed.
 result<gtid_set> read_executed_gtids(session& server);

@@ -175,7 +175,7 @@ result<> change_writer::check_keys(const statement& parsed) {
         if (task.tables.find(name) == nullptr) continue;
         const auto now = describe_table(*task.server, name);
         if (!now && now.error().kind == error_kind::temporary) return pass(now);
-        auto problem = now ? key_problem(name, *now, task.settings.events) : "";
+        auto problem = now ? key_problem(name, *now, task.settings) : "";
         if (!problem.empty()) task.key_problems[name] = std::move(problem);
     }
     return {};

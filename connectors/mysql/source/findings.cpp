@@ -180,7 +180,7 @@ class column_checker {
         const auto& options = settings_.events;
         const auto& definition = table.definition;
         const auto relation = relation_of(name, definition, options.format);
-        if (auto problem = key_problem(name, table, options); !problem.empty())
+        if (auto problem = key_problem(name, table, settings_); !problem.empty())
             into_.push_back(
                 {.text = std::move(problem), .option = "message.key.columns", .unfit_key = name});
         if (definition.key.empty())
@@ -303,26 +303,35 @@ result<> check_lock(session& server, const table_name& table, std::vector<findin
 }  // namespace
 
 std::string key_problem(const table_name& name, const described_table& table,
-                        const cdc::event_options& options) {
+                        const source_settings& settings) {
     if (table.definition.key.empty()) return {};
+    const auto& options = settings.events;
     const auto relation = relation_of(name, table.definition, options.format);
     std::vector<std::string> key;
     for (const auto index : record_key(relation, options))
         key.push_back(relation.columns[index].name);
-    // A unique index allows any number of nulls.
     const auto& columns = table.definition.columns;
-    const auto is_key_part = [&](const std::string& each) {
+    const auto is_in_key = [&](const auto& each) { return std::ranges::count(key, each) > 0; };
+    const auto is_required = [&](const std::string& each) {
         const auto column = std::ranges::find(columns, each, &column_definition::name);
-        return std::ranges::count(key, each) > 0 && column != columns.end() && !column->is_nullable;
+        return column != columns.end() && !column->is_nullable;
     };
-    const auto is_covered = [&](const auto& index) {
-        return std::ranges::all_of(index.second, is_key_part);
-    };
-    if (std::ranges::any_of(table.unique_indexes, is_covered)) return {};
+    bool is_covered = false;
+    for (const auto& [index, parts] : table.unique_indexes) {
+        if (!std::ranges::all_of(parts, is_in_key)) continue;
+        if (settings.accepts_differences || std::ranges::all_of(parts, is_required)) return {};
+        is_covered = true;
+    }
+    if (is_covered)
+        return "the record key of " + name.text() + " (" + base::join(key, ", ") +
+               ") may be null in several rows, and a view or a compacted topic keeps only one of "
+               "them; "
+               "make it NOT NULL, add the primary key to message.key.columns, or set on_difference "
+               "= \"accept\"";
     return "no unique index of " + name.text() + " covers its record key (" +
            base::join(key, ", ") +
            "), so a copy keeps only one of the rows with the same key; add the primary key to "
-           "message.key.columns, or create a unique index on NOT NULL columns";
+           "message.key.columns, or create a unique index";
 }
 
 std::vector<finding> setting_findings(const server_facts& facts, const source_settings& settings,

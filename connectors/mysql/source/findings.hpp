@@ -26,7 +26,7 @@ struct finding {
 // These are pure.
 // Why a copy by the record key may lack rows; empty if that key is unique.
 std::string key_problem(const table_name& name, const described_table& table,
-                        const cdc::event_options& options);
+                        const source_settings& settings);
 std::vector<finding> setting_findings(const server_facts& facts, const source_settings& settings,
                                       std::span<const catalog_table> captured);
 

@@ -120,7 +120,7 @@ result<> opening::note_server_change() {
     const auto& stored = task_.stored;
     has_other_server_ = !stored.server.empty() && stored.server != task_.facts.identity();
     may_have_restarted_ = has_other_server_;
-    // A start begins a new file.
+    // Each start of the server begins a new binlog file.
     if (!stored.reached || has_other_server_ || stored.reached->file == task_.facts.end.file ||
         std::ranges::count(captured_, memory_engine, &catalog_table::engine) == 0)
         return {};

@@ -100,13 +100,15 @@ sdk::outcome move_position(const sdk::host& host, const source_settings& setting
         return sdk::fatal(
             "The source cannot continue at this offset: " + verdict.reason +
             ". The position is unchanged; to read the tables again, delete the offsets");
+    if (stored.by_gtid || gtids->empty() || !facts->has_gtids()) return sdk::ok();
     // The offset of a replica has the server_id of its primary.
-    if (stored.by_gtid || gtids->empty() || !facts->has_gtids() ||
-        !contradicts_gtids(**server, *stored.reached).value_or(false))
-        return sdk::ok();
+    const auto differs = contradicts_gtids(**server, *stored.reached);
+    if (!differs && differs.error().code != server_code::binlog_unreadable)
+        return failed(differs.error());
+    if (!differs.value_or(true)) return sdk::ok();
     return sdk::fatal(
         R"(The offset's "file" and "pos" do not fit its "gtids" on this server. If it comes from )"
-        R"(another server, leave out "server_id", "event" and "row"; otherwise leave out "gtids")");
+        R"(this server, leave out "gtids"; otherwise leave out "server_id", "event" and "row")");
 }
 
 }  // namespace

@@ -53,7 +53,7 @@ class cascade_watch {
     table_events& events_;
     cascade_graph graph_;
     std::map<table_name, catalog_keys> unsettled_;  // the graph has more keys of these tables
-    bool has_unread_keys_ = true;                   // some table may have them
+    bool has_unread_keys_ = true;                   // any table may have `unread_keys`
 };
 
 }  // namespace weir::connectors::mysql

@@ -54,7 +54,7 @@ concealment concealment_of(const cdc::column_rules& rules, const table_state& ta
                                                             : concealment::replaced;
 }
 
-// The catalog cannot tell, because it may be ahead of the stream.
+// Does not ask the catalog, which may be ahead of the stream.
 bool may_have_column(const table_state& table, const std::string& column) {
     const auto is_same = [&](const column_definition& each) {
         return base::equals_ignoring_case(each.name, column);
@@ -244,9 +244,8 @@ void ddl_follower::hide_copied_columns(table_state& table, const table_definitio
     for (const auto& [name, former] : task_.tables.all()) {
         if (!former.is_present) continue;
         for (const auto& each : definition.columns) {
-            if (concealment_of(rules, former, each.name) <=
-                    concealment_of(rules, table, each.name) ||
-                !may_have_column(former, each.name))
+            if (!may_have_column(former, each.name) ||
+                concealment_of(rules, former, each.name) <= concealment_of(rules, table, each.name))
                 continue;
             inherit_names(former, table);
             task_.note_doubt("table " + table.name.text() +

@@ -9,6 +9,7 @@
 #include "base/text/utf8.hpp"
 #include "connect/cdc/events/record_names.hpp"
 #include "connect/cdc/rules/hashing.hpp"
+#include "connect/cdc/types/oids.hpp"
 #include "connectors/mysql/values/relation_of.hpp"
 
 namespace weir::connectors::mysql {
@@ -268,6 +269,18 @@ void add_aliases(const table_state& table, cdc::relation& into) {
         }
         column.aliases.pop_back();
     }
+}
+
+std::string find_uncut_columns(const cdc::relation& table, const cdc::table_schema& schema,
+                               const cdc::event_options& options) {
+    const bool has_rule_for_all = options.columns.change_of(table, {"weir probe"}) != nullptr;
+    std::vector<std::string> out;
+    for (const auto& each : schema.rows().columns) {
+        const auto& column = table.columns[each.index];
+        if (each.change == nullptr || can_truncate(each.with)) continue;
+        if (!has_rule_for_all || column.type == cdc::oids::bytea) out.push_back(column.name);
+    }
+    return base::join(out, ", ");
 }
 
 std::string destination_of(const cdc::relation& table, const cdc::event_options& options) {

@@ -92,16 +92,13 @@ void table_events::adopt(table_state& table, const table_definition& definition,
 }
 
 void table_events::check_fields(table_state& table, const cdc::relation& relation) {
-    auto problem = find_field_collision(relation, task_.settings.events);
-    for (const auto& each : task_.writer->schema_of(relation).rows().columns) {
-        if (!problem.empty() || each.change == nullptr || can_truncate(each.with)) continue;
-        problem = "column " + relation.columns[each.index].name + " of " + table.name.text() +
-                  " is no text, so it cannot be truncated, and its records have the whole value; "
-                  "mask, hash or exclude it instead";
-    }
-    if (problem == table.field_problem) return;
-    if (!problem.empty()) task_.host.warn(problem);
-    table.field_problem = std::move(problem);
+    const auto& options = task_.settings.events;
+    auto uncut = find_uncut_columns(relation, task_.writer->schema_of(relation), options);
+    if (std::exchange(table.uncut_columns, uncut) != uncut) task_.tables.note_status(table);
+    auto collision = find_field_collision(relation, options);
+    if (collision == table.field_collision) return;
+    if (!collision.empty()) task_.host.warn(collision);
+    table.field_collision = std::move(collision);
     task_.tables.note_status(table);
 }
 

@@ -39,7 +39,7 @@ struct ddl_marks {
     bool may_be_renamed = false;   // a RENAME has named it or a temporary table of its name
     bool may_be_unlogged = false;  // the source has moved to another server
     std::vector<std::string> added_columns = {};  // in lower case; also by a rename
-    bool has_unknown_columns = false;             // it may have gained others
+    bool has_unknown_columns = false;             // it may have gained columns besides those
 
     void note_unknown_change() { is_altered = has_unknown_columns = true; }
 };
@@ -92,7 +92,8 @@ struct table_state {
     std::uint64_t epoch = 0;  // grows when a running read must begin again
     std::string written_definition = {};
     std::vector<std::size_t> required_dates = {};  // columns whose NOT NULL the definition has
-    std::string field_problem = {};                // a collision of names, or a rule without effect
+    std::string field_collision = {};              // see cdc::find_field_collision()
+    std::string uncut_columns = {};                // see find_uncut_columns()
     bool was_truncated = false;
     // The end of the binlog when a REPAIR TABLE was ignored, because the catalog showed InnoDB.
     binlog_place ignored_repair_end = {};
