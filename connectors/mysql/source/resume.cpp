@@ -11,6 +11,13 @@ bool has_delivered(const server_facts& server, const gtid_set& delivered) {
     return server.history.contains(gtid_history(delivered.text()));
 }
 
+// With semi-synchronous replication, MySQL sends a transaction before it commits it.
+bool is_committing(const position& stored, const server_facts& server) {
+    const auto* file = stored_file(stored, server);
+    return !server.is_mariadb && file != nullptr && file->time == stored.reached->file_time &&
+           file->size >= stored.reached->offset;
+}
+
 std::string_view file_stem(std::string_view name) {
     return name.substr(0, name.rfind('.'));
 }
@@ -88,6 +95,8 @@ resume_verdict judge_resume(const position& stored, const server_facts& server) 
                 "this is another Galera node, and wsrep_gtid_mode is OFF, so it has other GTIDs"};
     } else if (!server.has_gtids()) {
         return {diverged, "the position has GTIDs, but gtid_mode is not ON"};
+    } else if (!has_delivered(server, reached.gtids) && is_committing(stored, server)) {
+        return {waits, "the server has logged transactions that it has not committed yet"};
     } else if (!has_delivered(server, reached.gtids)) {
         // MySQL itself would ignore the GTIDs of a server that it does not know.
         return {server.replica.is_applying ? waits : diverged,

@@ -79,6 +79,21 @@ TEST(mysql_resume, continues_only_on_a_server_with_the_same_history) {
     EXPECT_EQ(verdict(other, one + ":1-20", "", 900), diverged);
 }
 
+TEST(mysql_resume, waits_for_a_commit_that_the_binlog_has) {
+    using enum resume_verdict::kind;
+    const position stored = {.reached = binlog_point{set_of(one + ":1-9"), "b.000002", 500, 70},
+                             .server = one};
+    const auto verdict = [&](std::uint64_t size, std::uint32_t time) {
+        return judge_resume(stored, {.variables = {{"server_uuid", one}, {"gtid_mode", "ON"}},
+                                     .end = {set_of(one + ":1-8"), "b.000002", size},
+                                     .files = {{"b.000002", size, time}}})
+            .is;
+    };
+    EXPECT_EQ(verdict(500, 70), waits);
+    EXPECT_EQ(verdict(499, 70), diverged);
+    EXPECT_EQ(verdict(500, 71), diverged);
+}
+
 TEST(mysql_resume, finds_a_binlog_that_was_created_again) {
     using enum resume_verdict::kind;
     const position stored = {.reached = binlog_point{set_of("0-1-9"), "b.000005", 500, 70},
