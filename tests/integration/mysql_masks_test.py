@@ -326,15 +326,19 @@ def a_query_gets_no_mask_for_a_column_that_only_it_has(shop):
 @scenario
 def a_truncated_column_that_is_no_text_is_a_problem(shop):
     shop.source(USERS)
-    shop.capture = {"columns.truncate": {"shop.users.*": 3}, "on_difference": "accept"}
+    shop.source("alter table users add code binary(16)")
+    rules = {"shop.users.*": 20, "shop.users.email": 3}
+    shop.capture = {"columns.truncate": rules, "on_difference": "accept"}
     shop.start_copy()
     shop.expect("select email from shop.users", "pri")
+    shop.source("rename table users to people")
+    shop.expect("select email from shop.people", "pri")
     assert not shop.source_problems()
-    shop.source("alter table users modify email varbinary(40)")
-    shop.reports("shop.users have the whole values of email;")
-    shop.capture["columns.truncate"] = {"shop.users.id": 3}
+    shop.source("alter table people modify email varbinary(40)")
+    shop.reports("shop.people have the whole values of email;")
+    rules["shop.people.id"] = 30
     shop.restart()
-    shop.reports("shop.users have the whole values of id;")
+    shop.reports("shop.people have the whole values of id, email;")
 
 
 main()

@@ -1,6 +1,7 @@
 #include "connectors/mysql/source/options.hpp"
 
 #include <algorithm>
+#include <map>
 
 #include "base/json/value.hpp"
 #include "connect/cdc/rules/hashing.hpp"
@@ -11,6 +12,19 @@
 
 namespace weir::connectors::mysql {
 namespace {
+
+// The first matching rule of a kind applies, so the shortest truncation must come first.
+void order_truncations(cdc::column_rules& rules) {
+    std::multimap<std::uint32_t, cdc::column_rules::rule> ordered;
+    for (auto& each : rules.changes) {
+        const bool truncates = each.change.is == cdc::column_change::kind::truncate;
+        const auto length = truncates ? each.change.characters : 0;
+        ordered.emplace(length, std::move(each));
+    }
+    rules.changes.clear();
+    for (auto& [length, rule] : ordered)
+        rules.changes.push_back(std::move(rule));
+}
 
 // The tables of gh-ost, pt-online-schema-change and LHM.
 bool is_helper_table(std::string_view name) {
@@ -45,6 +59,7 @@ class settings_reader : cdc::option_reader {
         out_.rereads_cascades = from_.text("on_cascade") == "reread";
         if (out_.rereads_cascades && out_.events.format == cdc::event_format::flat)
             wrong("on_cascade", "reread needs truncate events, which format = \"flat\" lacks");
+        order_truncations(out_.events.columns);
         for (const auto& each : out_.events.keys) {
             if (!each.flaw.empty()) wrong("message.key.columns", each.flaw);
         }

@@ -86,6 +86,19 @@ bool narrows_column(const table_definition& before, const table_definition& next
     });
 }
 
+// Whether a rule matches the column, but not every other column of its table.
+bool has_own_rule(const cdc::relation& table, const cdc::column& column,
+                  const cdc::column_rules& rules) {
+    auto names = column.aliases;
+    names.push_back({table.schema, table.table, column.name});
+    return std::ranges::any_of(rules.changes, [&](const auto& rule) {
+        return std::ranges::any_of(names, [&](const cdc::column_name& name) {
+            return matches_column(rule.pattern, name) &&
+                   !matches_column(rule.pattern, {name.schema, name.table, "?"});
+        });
+    });
+}
+
 std::string change_text(const cdc::column_change& change) {
     return ' ' + std::to_string(std::to_underlying(change.is)) + ' ' +
            std::to_string(change.characters) + ' ' + change.algorithm +
@@ -271,14 +284,18 @@ void add_aliases(const table_state& table, cdc::relation& into) {
     }
 }
 
-std::string find_uncut_columns(const cdc::relation& table, const cdc::table_schema& schema,
-                               const cdc::event_options& options) {
-    const bool has_rule_for_all = options.columns.change_of(table, {"weir probe"}) != nullptr;
+std::string find_uncut_columns(const cdc::relation& table, const table_definition& definition,
+                               const cdc::table_schema& schema, const cdc::column_rules& rules) {
     std::vector<std::string> out;
     for (const auto& each : schema.rows().columns) {
-        const auto& column = table.columns[each.index];
         if (each.change == nullptr || can_truncate(each.with)) continue;
-        if (!has_rule_for_all || column.type == cdc::oids::bytea) out.push_back(column.name);
+        const auto& column = table.columns[each.index];
+        // Only BINARY(n) has a size.
+        const auto size = definition.columns[each.index].size;
+        const bool is_uncut = column.type == cdc::oids::bytea
+                                  ? size == 0 || size > each.change->characters
+                                  : has_own_rule(table, column, rules);
+        if (is_uncut) out.push_back(column.name);
     }
     return base::join(out, ", ");
 }

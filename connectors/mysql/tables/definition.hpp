@@ -48,8 +48,8 @@ void add_aliases(const table_state& table, cdc::relation& into);
 
 // Lists the columns that a rule should truncate, but cannot. A rule for all columns of the table
 // is not meant for its numbers and times.
-std::string find_uncut_columns(const cdc::relation& table, const cdc::table_schema& schema,
-                               const cdc::event_options& options);
+std::string find_uncut_columns(const cdc::relation& table, const table_definition& definition,
+                               const cdc::table_schema& schema, const cdc::column_rules& rules);
 
 // Digests of what the options do to the table's rows, and to its keys.
 std::pair<std::string, std::string> option_digests(const cdc::relation& table,

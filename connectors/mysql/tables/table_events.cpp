@@ -93,7 +93,8 @@ void table_events::adopt(table_state& table, const table_definition& definition,
 
 void table_events::check_fields(table_state& table, const cdc::relation& relation) {
     const auto& options = task_.settings.events;
-    auto uncut = find_uncut_columns(relation, task_.writer->schema_of(relation), options);
+    auto uncut = find_uncut_columns(relation, *table.definition, task_.writer->schema_of(relation),
+                                    options.columns);
     if (std::exchange(table.uncut_columns, uncut) != uncut) task_.tables.note_status(table);
     auto collision = find_field_collision(relation, options);
     if (collision == table.field_collision) return;
