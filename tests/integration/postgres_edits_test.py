@@ -171,7 +171,9 @@ def reset_of_a_busy_source_drops_its_own_slot(sync):
 @full_scenario
 def undone_edit_is_no_problem_if_no_row_was_affected(sync):
     start(sync, PLAIN)
-    for options in ({"skipped.operations": "d"}, {"columns.exclude": ["public.items.n"]},
+    # A repair would write rows without the column, if it ran before the edit is undone.
+    for options in ({"skipped.operations": "d"},
+                    {"columns.exclude": ["public.items.n"], "snapshot.repair": False},
                     {"message.key.columns": "public.items:n,id"}):
         edit(sync, PLAIN | options)
         sync.apply("other", "insert into other select max(id) + 1 from other")
