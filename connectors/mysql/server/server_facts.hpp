@@ -49,7 +49,7 @@ struct server_facts {
     // By binlog_do_db or binlog_ignore_db.
     bool hides_database(std::string_view name) const;
     bool has_file(const std::string& name) const;
-    // The server id or UUID in the GTIDs of its own transactions.
+    // The server writes this id (MariaDB) or UUID (MySQL) into the GTIDs that it assigns.
     std::string_view gtid_origin() const {
         return variable(is_mariadb ? "server_id" : "server_uuid");
     }

@@ -43,8 +43,8 @@ class opening {
     bool is_first_ = true;      // of the task's connections
     bool starts_over_ = false;  // no position was stored
     bool has_skipped_binlog_ = false;
-    bool has_other_server_ = false;    // than the stored position
-    bool may_have_restarted_ = false;  // the server, since that position
+    bool has_other_server_ = false;    // the stored position belongs to another server
+    bool may_have_restarted_ = false;  // the server may have restarted since that position
     std::string lost_changes_;         // why all tables must be read again
     std::set<std::string> reported_;
 };

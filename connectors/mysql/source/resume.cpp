@@ -95,9 +95,9 @@ resume_verdict judge_resume(const position& stored, const server_facts& server) 
                 "this is another Galera node, and wsrep_gtid_mode is OFF, so it has other GTIDs"};
     } else if (!server.has_gtids()) {
         return {diverged, "the position has GTIDs, but gtid_mode is not ON"};
-    } else if (!has_delivered(server, reached.gtids) && is_committing(stored, server)) {
-        return {waits, "the server has logged transactions that it has not committed yet"};
     } else if (!has_delivered(server, reached.gtids)) {
+        if (is_committing(stored, server))
+            return {waits, "the server has logged transactions that it has not committed yet"};
         // MySQL itself would ignore the GTIDs of a server that it does not know.
         return {server.replica.is_applying ? waits : diverged,
                 "the server lacks transactions that the source has delivered; the position is \"" +

@@ -19,7 +19,8 @@ struct definition_change {
 definition_change compare_definitions(const table_state& table, const table_definition& next,
                                       const cdc::event_options& options);
 
-// Whether `next` has an altered column, or a new one that no statement has added.
+// Compares `next` with the table's stored definition. Returns true if a column's type differs, or
+// if `next` has a new column that is not in `table.ddl.added_columns`.
 bool has_unlogged_columns(const table_state& table, const table_definition& next);
 
 // Whether these columns of the table's definition have the same values in `next`.
