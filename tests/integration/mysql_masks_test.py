@@ -674,4 +674,33 @@ def a_logged_query_gets_no_mask_of_an_unrelated_table(shop):
     shop.expect("select secret from shop.backup", "****")
 
 
+@scenario
+def a_renamed_table_is_judged_by_the_columns_it_delivers(shop):
+    start_masked(shop, tables=["shop.*", "!shop.stage_*"])
+    shop.source(ITEMS)
+    shop.equal("items")
+    swap = "rename table items to stage_b, stage_a to items; drop table stage_b;"
+    refresh = "create table stage_a like items;" + swap
+    shop.weir.stop()
+    shop.source(f"{refresh} {refresh} insert into items(id) values (1); alter table items add m int")
+    shop.run()
+    shop.equal("items")
+    assert not shop.source_problems()
+    shop.weir.stop()
+    shop.source(f"""create table stage_a select id, email from users; {swap}
+        update items set id = 2; alter table items drop email""")
+    shop.run()
+    shop.reports("shop.items was not captured")
+
+
+@scenario
+def a_logged_query_is_a_problem_while_a_rule_hides_a_table(shop):
+    shop.source("create table vault(secret text); insert into vault values ('private')")
+    shop.capture = {"columns.mask": ["shop.vault.*"]}
+    shop.start_copy()
+    shop.expect("select secret from shop.vault", "****")
+    shop.source("set binlog_format = statement; create table report select secret as s from vault")
+    shop.reports("shop.report was created by a logged query", "copies of hidden columns")
+
+
 main()

@@ -76,7 +76,8 @@ struct statement {
     std::vector<std::string> dropped_columns = {};
     std::vector<std::string> modified_columns = {};
     std::vector<std::pair<std::string, std::string>> renamed_columns = {};
-    bool has_query = false;            // CREATE TABLE ... SELECT, logged without its rows
+    bool has_query = false;  // CREATE TABLE ... SELECT, logged without its rows
+    std::vector<std::string> catalog_columns = {};  // of that table; see ddl_follower::resolve()
     std::set<std::string> calls = {};  // of a logged write or query: each name before a parenthesis
 };
 

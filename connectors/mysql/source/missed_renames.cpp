@@ -71,7 +71,7 @@ void guard_missed_renames(task_state& task, std::span<const catalog_table> captu
         auto& table = task.tables.entry(each.name);
         // MariaDB reports a gap only after a survey has added the new tables.
         if (!table.is_present || !table.definition) {
-            if (is_gap || !table.is_present)
+            if (is_gap || !table.is_present || !table.ddl.replaced_columns.empty())
                 changes.push_back(each.name.text() + " is new to the source");
             guess_origins(task, table, ruled, captured);
         } else if (auto change = reports ? change_of(task, table, ruled) : ""; !change.empty()) {

@@ -77,36 +77,28 @@ void note_kept_rows(task_state& task, const table_state& table, const statement&
     }
 }
 
-table_definition present_columns(const task_state& task, const table_name& name) {
-    return describe_table(*task.server, name).value_or(described_table()).definition;
-}
-
-// For a table that a logged query has created. The catalog may be ahead of that statement, so the
-// hidden columns of other tables count too.
-table_definition possible_columns(const task_state& task, const table_name& name) {
-    auto out = present_columns(task, name);
-    const bool exists = !out.columns.empty();
+// The catalog may be ahead of a logged query, so the hidden columns of other tables count too.
+table_definition possible_columns(const task_state& task, const statement& parsed) {
+    table_definition out;
+    for (const auto& each : parsed.catalog_columns)
+        out.columns.push_back({.name = each});
     for (const auto& table : std::views::values(task.tables.all())) {
         // A rule for a whole table would hide all columns of the new one.
-        if (exists && table.clear_columns.empty()) continue;
+        if (!parsed.catalog_columns.empty() && table.clear_columns.empty()) continue;
         for (const auto& column : std::views::keys(table.hidden_columns))
             out.columns.push_back({.name = column});
     }
     return out;
 }
 
-// Call it before a table that was not captured replaces `table`, because a query may have filled
-// it with hidden values. A replacement with the same columns is a routine refresh.
-void note_unknown_origin(task_state& task, const table_state& table) {
-    if (std::ranges::none_of(std::views::values(task.tables.all()), has_own_rules)) return;
-    const auto columns = present_columns(task, table.name).columns;
-    const auto was_there = [&](const auto& each) {
-        return has_column(*table.definition, each.name);
-    };
-    if (table.definition && !columns.empty() && std::ranges::all_of(columns, was_there)) return;
-    task.note_doubt("table " + table.name.text() +
-                    " was not captured under its former name, so it may have copies of hidden "
-                    "columns; if it does, add a rule");
+bool hides_any_column(const task_state& task) {
+    return std::ranges::any_of(std::views::values(task.tables.all()), has_own_rules);
+}
+
+std::vector<std::string> column_names(const table_definition& definition) {
+    std::vector<std::string> out;
+    std::ranges::transform(definition.columns, std::back_inserter(out), &column_definition::name);
+    return out;
 }
 
 }  // namespace
@@ -169,6 +161,14 @@ result<> ddl_follower::resolve_columns(statement& parsed) const {
     return {};
 }
 
+result<> ddl_follower::add_catalog_columns(statement& parsed) const {
+    if (!parsed.has_query || parsed.tables.empty() || !task_.settings.has_column_rules()) return {};
+    const auto now = describe_table(*task_.server, parsed.tables.front());
+    if (!now && now.error().kind == error_kind::temporary) return pass(now);
+    if (now) parsed.catalog_columns = column_names(now->definition);
+    return {};
+}
+
 result<> ddl_follower::complete_effects(statement& parsed) const {
     if (parsed.is != verb::alter) return {};
     const auto* shadowed = task_.tables.find_shadowed(parsed.tables.front());
@@ -203,6 +203,7 @@ result<> ddl_follower::resolve(statement& parsed) const {
         if (auto done = resolve(*each); !done) return done;
     }
     if (auto done = resolve_columns(parsed); !done) return done;
+    if (auto done = add_catalog_columns(parsed); !done) return done;
     if (auto done = complete_effects(parsed); !done) return done;
     if (parsed.is != verb::drop_database) return {};
     const bool ignores_case = task_.facts.variable("lower_case_table_names") != "0";
@@ -366,8 +367,11 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
         // The catalog is ahead of the stream, so this statement may have created the table.
         inherit_names(*model, table);
     }
-    if (parsed.has_query && task_.settings.has_column_rules())
-        hide_copied_columns(table, possible_columns(task_, name));
+    if (parsed.has_query) {
+        hide_copied_columns(table, possible_columns(task_, parsed));
+        if (hides_any_column(task_))
+            events_.note_unknown_origin(table, "was created by a logged query");
+    }
     if (table.ddl.may_be_renamed)
         events_.repair(table, row_effect::replaces_rows, "may have been replaced");
     // The table may be new rather than added, and then all its changes are due.
@@ -470,9 +474,16 @@ void ddl_follower::take_name(const table_name& name, const table_state& former) 
                 : row_effect::replaces_rows;
         return note_altered(table, effect, "was altered by an online schema change");
     }
-    if (!task_.settings.captures(former.name) && !has_own_rules(former))
-        note_unknown_origin(task_, table);
+    auto replaced = table.definition ? column_names(*table.definition) : table.ddl.replaced_columns;
     events_.renew(table, read_kind::definition);
+    // A query may have filled it with hidden values, but a replacement with the same columns is a
+    // routine refresh. Its first definition shows which it is.
+    const bool is_from_outside = !former.ddl.replaced_columns.empty() ||
+                                 (!task_.settings.captures(former.name) && !has_own_rules(former));
+    if (is_from_outside && hides_any_column(task_)) {
+        if (replaced.empty()) events_.note_unknown_origin(table, renamed_from_outside);
+        table.ddl.replaced_columns = std::move(replaced);
+    }
     keep_rules(former, name);
     events_.repair(table, row_effect::changes_values, "has come with rows that the binlog lacks");
 }

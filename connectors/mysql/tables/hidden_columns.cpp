@@ -94,6 +94,16 @@ bool has_column(const table_definition& definition, std::string_view name) {
     });
 }
 
+bool exceeds_replaced_columns(const table_state& table, const table_definition& first) {
+    const auto& replaced = table.ddl.replaced_columns;
+    const auto was_there = [&](const column_definition& column) {
+        return std::ranges::any_of(replaced, [&](const auto& each) {
+            return base::equals_in_any_case(each, column.name);
+        });
+    };
+    return !replaced.empty() && !std::ranges::all_of(first.columns, was_there);
+}
+
 bool resembles(const table_definition& definition, const table_state& former) {
     const auto is_there = [&](const std::string& each) { return has_column(definition, each); };
     const auto hidden = columns_with_own_rules(former);

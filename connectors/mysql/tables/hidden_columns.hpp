@@ -18,6 +18,8 @@ void pass_rules(const table_state& former, table_state& table);
 void guess_rules(const table_state& former, table_state& table);
 // Ignores case, as the server does.
 bool has_column(const table_definition& definition, std::string_view name);
+// Whether a table from outside the capture has a column that the table it replaced did not have.
+bool exceeds_replaced_columns(const table_state& table, const table_definition& first);
 // Whether the definition has the columns of `former`, apart from renamed hidden columns.
 bool resembles(const table_definition& definition, const table_state& former);
 // If a hidden column is gone and the binlog has not shown why, any new column may be that one. They

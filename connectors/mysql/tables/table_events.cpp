@@ -73,6 +73,8 @@ void table_events::adopt(table_state& table, const table_definition& definition,
                         "also hides the new ones (" +
                             guesses + "); remove that rule if it is obsolete",
                         true);
+    if (exceeds_replaced_columns(table, definition))
+        note_unknown_origin(table, renamed_from_outside);
     number_columns(table, definition);
     table.definition = definition;
     table.ddl = {.may_be_unlogged = table.ddl.may_be_unlogged};
@@ -257,6 +259,11 @@ void table_events::note_difference(table_state& table, std::string reason, bool 
     table.difference = std::move(reason);
     table.has_extra_rows = has_extra_rows;
     task_.tables.note_status(table);
+}
+
+void table_events::note_unknown_origin(const table_state& table, std::string_view cause) {
+    task_.note_doubt("table " + table.name.text() + " " + std::string(cause) +
+                     ", so it may have copies of hidden columns; if it does, add a rule");
 }
 
 void table_events::renew(table_state& table, read_kind read) {

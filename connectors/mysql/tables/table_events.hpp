@@ -10,6 +10,8 @@
 
 namespace weir::connectors::mysql {
 
+constexpr std::string_view renamed_from_outside = "was not captured under its former name";
+
 class table_events {
   public:
     table_events(task_state& task, read_history& history)
@@ -35,6 +37,8 @@ class table_events {
     // The columns of its record key. The table has a definition.
     std::vector<std::uint16_t> key_of(const table_state& table);
 
+    // Reports a table that a query may have filled with hidden values. `cause` continues its name.
+    void note_unknown_origin(const table_state& table, std::string_view cause);
     // Another table has the name now, or the table is captured again. `read` is queued.
     void renew(table_state& table, read_kind read);
     // The table is captured again, but may not be read. Its topic keeps its rows.

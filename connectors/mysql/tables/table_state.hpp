@@ -40,6 +40,8 @@ struct ddl_marks {
     bool may_be_unlogged = false;  // the source has moved to another server
     std::vector<std::string> added_columns = {};  // in lower case; also by a rename
     bool has_unknown_columns = false;             // it may have gained columns besides those
+    // A table from outside the capture has replaced one with these columns.
+    std::vector<std::string> replaced_columns = {};
 
     void note_unknown_change() { is_altered = has_unknown_columns = true; }
 };
