@@ -85,6 +85,7 @@ def a_killed_snapshot_resumes(shop):
     shop.equal("big")
     read = shop.ids("big", "r")
     assert len(read) == len(set(read)), "rows were read twice"
+    shop.until(lambda: "has read all rows of the snapshot" in shop.weir.log(), "the log line")
 
 
 @full_scenario

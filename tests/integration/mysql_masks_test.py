@@ -1,6 +1,6 @@
 """Goal: a column rule holds through renames, copies and gaps, also while the catalog is ahead of
 the stream. Method: look for the clear values in the topic and in the copy in Postgres."""
-from mysql_pipeline import GATE, ITEMS, main, numbers, only_on
+from mysql_pipeline import GATE, ITEMS, SWAP, main, numbers, only_on
 from pipeline_process import weir
 from sync_pair import scenario
 
@@ -682,13 +682,14 @@ def a_renamed_table_is_judged_by_the_columns_it_delivers(shop):
     swap = "rename table items to stage_b, stage_a to items; drop table stage_b;"
     refresh = "create table stage_a like items;" + swap
     shop.weir.stop()
-    shop.source(f"{refresh} {refresh} insert into items(id) values (1); alter table items add m int")
+    shop.source(f"""alter table items add k int; {refresh} {refresh} alter table items add m int;
+        insert into items(id) values (1)""")
     shop.run()
     shop.equal("items")
     assert not shop.source_problems()
     shop.weir.stop()
     shop.source(f"""create table stage_a select id, email from users; {swap}
-        update items set id = 2; alter table items drop email""")
+        alter table items {RENAME}; update items set id = 2; alter table items drop address""")
     shop.run()
     shop.reports("shop.items was not captured")
 
@@ -701,6 +702,31 @@ def a_logged_query_is_a_problem_while_a_rule_hides_a_table(shop):
     shop.expect("select secret from shop.vault", "****")
     shop.source("set binlog_format = statement; create table report select secret as s from vault")
     shop.reports("shop.report was created by a logged query", "copies of hidden columns")
+
+
+@scenario
+def a_renamed_copy_is_a_problem_while_no_column_is_hidden(shop):
+    start_masked(shop, tables=["shop.*", "!shop.stage_*"])
+    shop.source("""create table stage_a select id, email from users; alter table users drop email;
+        rename table stage_a to contacts""")
+    shop.reports("shop.contacts was not captured")
+
+
+@scenario
+def a_swap_with_an_unexplained_column_is_a_problem(shop):
+    start_masked(shop)
+    shop.source(ITEMS)
+    shop.equal("items")
+    shop.source("create table _items_gho like items; alter table _items_gho add m int")
+    shop.settle()
+    shop.restart()
+    shop.source(SWAP.replace("*", "*, 1"))
+    shop.equal("items")
+    assert not shop.source_problems()
+    shop.source("""create table _items_gho(primary key(id))
+            select items.*, email from items left join users using (id);
+        rename table items to _items_del, _items_gho to items""")
+    shop.reports("shop.items was not captured")
 
 
 main()

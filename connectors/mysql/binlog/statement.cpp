@@ -88,6 +88,7 @@ void read_add(token_reader& tokens, statement& into) {
         return;
     }
     tokens.accept("column");
+    into.may_exist |= tokens.is("if");
     tokens.skip("if not exists");
     read_added_column(tokens, into);
 }

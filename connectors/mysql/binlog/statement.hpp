@@ -58,7 +58,7 @@ struct statement {
     std::vector<std::pair<table_name, table_name>> renames = {};
     std::string name = {};  // of a savepoint, an XA transaction or a database
     row_effect effect = row_effect::none;
-    bool may_exist = false;    // CREATE TABLE IF NOT EXISTS
+    bool may_exist = false;    // IF NOT EXISTS, of a table or an added column
     bool may_replace = false;  // CREATE OR REPLACE TABLE
     bool sets_engine = false;
     bool renumbers = false;  // a column gets AUTO_INCREMENT, which replaces a 0

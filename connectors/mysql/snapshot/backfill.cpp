@@ -140,6 +140,10 @@ result<bool> backfill::step(std::chrono::milliseconds timeout) {
 
 bool backfill::start_next() {
     auto& task = with_.task;
+    if (snapshot_ && task.tables.queue().empty()) {
+        task.host.info("has read all rows of the snapshot");
+        snapshot_.reset();
+    }
     // The host must see a load begin before it gets a row of it.
     if (task.tables.queue().empty() || task.tables.has_new_load()) return false;
     if (idle_version_ == task.tables.status_version() && task.now_us < idle_until_us_) return false;
@@ -168,7 +172,10 @@ void backfill::start(table_state& table) {
         with_.events.truncate(table);
         with_.history.tables[table.name].reread_us = task.now_us;
     }
-    if (read.kind == read_kind::initial && !snapshot_) snapshot_ = initial_tables(task.tables);
+    if (read.kind == read_kind::initial && !snapshot_) {
+        snapshot_ = initial_tables(task.tables);
+        task.host.info("reading the snapshot; tables left: " + std::to_string(snapshot_->size()));
+    }
     job_.emplace(&table, table.epoch, task.now_us, table.lossy_count).has_rows =
         !read.after.empty();
     read_job next = {

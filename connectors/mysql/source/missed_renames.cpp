@@ -58,9 +58,10 @@ void guard_missed_renames(task_state& task, std::span<const catalog_table> captu
     for (const auto& [name, table] : task.tables.all()) {
         if (table.is_present && !table.hidden_columns.empty()) ruled.push_back(&table);
     }
-    if (ruled.empty() && !task.stored.has_unchecked_rules) return;
-    const bool reports =
-        std::ranges::any_of(ruled, [](const auto* each) { return has_own_rules(*each); });
+    // A first start has skipped nothing.
+    const bool reports = !task.tables.all().empty() &&
+                         hides_columns(task.settings.events.columns, task.tables.all());
+    if (ruled.empty() && !reports && !task.stored.has_unchecked_rules) return;
     std::vector<std::string> changes;
     for (const auto* each : ruled) {
         if (has_own_rules(*each) && task.settings.captures(each->name) &&
@@ -71,7 +72,7 @@ void guard_missed_renames(task_state& task, std::span<const catalog_table> captu
         auto& table = task.tables.entry(each.name);
         // MariaDB reports a gap only after a survey has added the new tables.
         if (!table.is_present || !table.definition) {
-            if (is_gap || !table.is_present || !table.ddl.replaced_columns.empty())
+            if (is_gap || !table.is_present || !table.ddl.expected_columns.empty())
                 changes.push_back(each.name.text() + " is new to the source");
             guess_origins(task, table, ruled, captured);
         } else if (auto change = reports ? change_of(task, table, ruled) : ""; !change.empty()) {

@@ -34,6 +34,7 @@ void follow_hidden_columns(table_state& table, const statement& parsed) {
 }
 
 void follow_column_names(table_state& table, const statement& parsed) {
+    if (!table.ddl.expected_columns.empty()) expect_columns(table.ddl.expected_columns, parsed);
     for (const auto& each : parsed.dropped_columns)
         forget_column(table, each);
     for (const auto& each : parsed.added_columns)
@@ -88,16 +89,6 @@ table_definition possible_columns(const task_state& task, const statement& parse
         for (const auto& column : std::views::keys(table.hidden_columns))
             out.columns.push_back({.name = column});
     }
-    return out;
-}
-
-bool hides_any_column(const task_state& task) {
-    return std::ranges::any_of(std::views::values(task.tables.all()), has_own_rules);
-}
-
-std::vector<std::string> column_names(const table_definition& definition) {
-    std::vector<std::string> out;
-    std::ranges::transform(definition.columns, std::back_inserter(out), &column_definition::name);
     return out;
 }
 
@@ -165,7 +156,9 @@ result<> ddl_follower::add_catalog_columns(statement& parsed) const {
     if (!parsed.has_query || parsed.tables.empty() || !task_.settings.has_column_rules()) return {};
     const auto now = describe_table(*task_.server, parsed.tables.front());
     if (!now && now.error().kind == error_kind::temporary) return pass(now);
-    if (now) parsed.catalog_columns = column_names(now->definition);
+    if (!now) return {};
+    for (const auto& each : now->definition.columns)
+        parsed.catalog_columns.push_back(each.name);
     return {};
 }
 
@@ -345,6 +338,7 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
     if (auto* shadowed = task_.tables.find_shadowed(name)) {
         const bool is_copy = !parsed.may_exist && (!parsed.model || model == shadowed);
         shadowed->safe_shadow = is_copy ? name.table : "";
+        if (!parsed.may_exist) shadowed->shadow_columns.clear();
         task_.tables.note_change(*shadowed);
     }
     if (!task_.settings.captures(name)) {
@@ -369,7 +363,7 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
     }
     if (parsed.has_query) {
         hide_copied_columns(table, possible_columns(task_, parsed));
-        if (hides_any_column(task_))
+        if (hides_columns(task_.settings.events.columns, task_.tables.all()))
             events_.note_unknown_origin(table, "was created by a logged query");
     }
     if (table.ddl.may_be_renamed)
@@ -399,6 +393,11 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
         task_.tables.note_change(*ruled);
     }
     if (shadowed != nullptr) {
+        if (hides_columns(task_.settings.events.columns, task_.tables.all())) {
+            if (shadowed->shadow_columns.empty())
+                shadowed->shadow_columns = followed_columns(*shadowed);
+            expect_columns(shadowed->shadow_columns, parsed);
+        }
         // These tools copy with INSERT IGNORE.
         auto lenient = parsed;
         lenient.is_strict = false;
@@ -454,13 +453,29 @@ void ddl_follower::rename(const statement& parsed) {
         take_name(name, former);
 }
 
+// A query may have filled a table outside the capture with hidden values. If the table has only
+// expected columns, it is a routine replacement. Its first definition will show that.
+void ddl_follower::check_origin(table_state& table, const table_state& former,
+                                std::vector<std::string> expected) {
+    if (task_.settings.captures(former.name)) {
+        table.ddl.expected_columns = former.ddl.expected_columns;
+    } else if (hides_columns(task_.settings.events.columns, task_.tables.all()) &&
+               !has_own_rules(former)) {
+        if (expected.empty()) events_.note_unknown_origin(table, renamed_from_outside);
+        table.ddl.expected_columns = std::move(expected);
+    }
+}
+
 void ddl_follower::take_name(const table_name& name, const table_state& former) {
     if (!task_.settings.captures(name)) return keep_rules(former, name);
     for (const auto& each : former.definition.value_or(table_definition()).columns)
         note_clear_values(former, each.name, {name.database, name.table, each.name});
     auto& table = task_.tables.entry(name);
     if (table.is_present && former.name == name) return note_altered(table, row_effect::none, "");
+    auto expected = followed_columns(table);
     if (task_.tables.find_shadowed(former.name) == &table) {
+        std::ranges::copy(std::exchange(table.shadow_columns, {}), std::back_inserter(expected));
+        check_origin(table, former, std::move(expected));
         if (!former.table_aliases.empty()) {
             table.hidden_columns = former.hidden_columns;
             inherit_names(former, table);
@@ -474,16 +489,8 @@ void ddl_follower::take_name(const table_name& name, const table_state& former) 
                 : row_effect::replaces_rows;
         return note_altered(table, effect, "was altered by an online schema change");
     }
-    auto replaced = table.definition ? column_names(*table.definition) : table.ddl.replaced_columns;
     events_.renew(table, read_kind::definition);
-    // A query may have filled it with hidden values, but a replacement with the same columns is a
-    // routine refresh. Its first definition shows which it is.
-    const bool is_from_outside = !former.ddl.replaced_columns.empty() ||
-                                 (!task_.settings.captures(former.name) && !has_own_rules(former));
-    if (is_from_outside && hides_any_column(task_)) {
-        if (replaced.empty()) events_.note_unknown_origin(table, renamed_from_outside);
-        table.ddl.replaced_columns = std::move(replaced);
-    }
+    check_origin(table, former, std::move(expected));
     keep_rules(former, name);
     events_.repair(table, row_effect::changes_values, "has come with rows that the binlog lacks");
 }

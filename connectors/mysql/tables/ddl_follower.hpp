@@ -32,6 +32,8 @@ class ddl_follower {
     void create(const table_name& name, const statement& parsed);
     void alter(const table_name& name, const statement& parsed);
     void rename(const statement& parsed);
+    void check_origin(table_state& table, const table_state& former,
+                      std::vector<std::string> expected);
     void take_name(const table_name& name, const table_state& former);
     void keep_rules(const table_state& former, const table_name& name);
     void note_kept_rules(const table_state& table);

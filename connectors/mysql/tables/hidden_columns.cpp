@@ -1,6 +1,7 @@
 #include "connectors/mysql/tables/hidden_columns.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 #include "base/text/lists.hpp"
 #include "base/text/unicode_case.hpp"
@@ -29,6 +30,11 @@ bool has_own_rule(const cdc::relation& table, const cdc::column& column,
 
 bool is_clear(const table_state& table, std::string_view column) {
     return std::ranges::count(table.clear_columns, base::unicode_lower(column)) > 0;
+}
+
+bool has_name(std::span<const std::string> names, std::string_view name) {
+    return std::ranges::any_of(
+        names, [&](const auto& each) { return base::equals_in_any_case(each, name); });
 }
 
 // Whether a key may have the whole value.
@@ -94,14 +100,26 @@ bool has_column(const table_definition& definition, std::string_view name) {
     });
 }
 
-bool exceeds_replaced_columns(const table_state& table, const table_definition& first) {
-    const auto& replaced = table.ddl.replaced_columns;
-    const auto was_there = [&](const column_definition& column) {
-        return std::ranges::any_of(replaced, [&](const auto& each) {
-            return base::equals_in_any_case(each, column.name);
-        });
-    };
-    return !replaced.empty() && !std::ranges::all_of(first.columns, was_there);
+std::vector<std::string> followed_columns(const table_state& table) {
+    if (!table.ddl.expected_columns.empty() || !table.definition) return table.ddl.expected_columns;
+    auto out = table.ddl.added_columns;
+    std::ranges::copy(std::views::keys(table.numbers), std::back_inserter(out));
+    return out;
+}
+
+void expect_columns(std::vector<std::string>& expected, const statement& parsed) {
+    const auto before = expected;
+    for (const auto& [former, name] : parsed.renamed_columns) {
+        if (has_name(before, former)) expected.push_back(name);
+    }
+    if (!parsed.may_exist) std::ranges::copy(parsed.added_columns, std::back_inserter(expected));
+}
+
+bool has_unexpected_column(const table_state& table, const table_definition& next) {
+    const auto& expected = table.ddl.expected_columns;
+    return !expected.empty() && !std::ranges::all_of(next.columns, [&](const auto& each) {
+        return has_name(expected, each.name);
+    });
 }
 
 bool resembles(const table_definition& definition, const table_state& former) {
@@ -160,6 +178,17 @@ std::vector<std::string> columns_with_own_rules(const table_state& table) {
 
 bool has_own_rules(const table_state& table) {
     return !columns_with_own_rules(table).empty();
+}
+
+bool hides_columns(const cdc::column_rules& rules,
+                   const std::map<table_name, table_state>& tables) {
+    const auto is_limit = [&](const cdc::column_rules::rule& rule) {
+        return rule.change.is == kind::truncate &&
+               std::ranges::any_of(std::views::keys(tables), [&](const table_name& each) {
+                   return matches_column(rule.pattern, {each.database, "?", "?"});
+               });
+    };
+    return !rules.excluded.empty() || !std::ranges::all_of(rules.changes, is_limit);
 }
 
 void note_hidden_columns(table_state& table, const cdc::column_rules& rules) {

@@ -18,8 +18,11 @@ void pass_rules(const table_state& former, table_state& table);
 void guess_rules(const table_state& former, table_state& table);
 // Ignores case, as the server does.
 bool has_column(const table_definition& definition, std::string_view name);
-// Whether a table from outside the capture has a column that the table it replaced did not have.
-bool exceeds_replaced_columns(const table_state& table, const table_definition& first);
+// The columns that the stream has shown of the table, or that it is expected to have.
+std::vector<std::string> followed_columns(const table_state& table);
+// Adds the columns that an ALTER creates, and the new names of expected ones.
+void expect_columns(std::vector<std::string>& expected, const statement& parsed);
+bool has_unexpected_column(const table_state& table, const table_definition& next);
 // Whether the definition has the columns of `former`, apart from renamed hidden columns.
 bool resembles(const table_definition& definition, const table_state& former);
 // If a hidden column is gone and the binlog has not shown why, any new column may be that one. They
@@ -36,6 +39,8 @@ const cdc::column_change* effective_change(const cdc::table_schema& schema, std:
 // The hidden columns, except those that only a rule for all tables of a database truncates.
 std::vector<std::string> columns_with_own_rules(const table_state& table);
 bool has_own_rules(const table_state& table);
+// Whether any rule does more than truncate all columns of a database. It need not match yet.
+bool hides_columns(const cdc::column_rules& rules, const std::map<table_name, table_state>& tables);
 // Remembers the columns of the table's relation for inherit_rules().
 void note_hidden_columns(table_state& table, const cdc::column_rules& rules);
 void add_aliases(const table_state& table, cdc::relation& into);

@@ -73,8 +73,7 @@ void table_events::adopt(table_state& table, const table_definition& definition,
                         "also hides the new ones (" +
                             guesses + "); remove that rule if it is obsolete",
                         true);
-    if (exceeds_replaced_columns(table, definition))
-        note_unknown_origin(table, renamed_from_outside);
+    if (has_unexpected_column(table, definition)) note_unknown_origin(table, renamed_from_outside);
     number_columns(table, definition);
     table.definition = definition;
     table.ddl = {.may_be_unlogged = table.ddl.may_be_unlogged};

@@ -40,8 +40,8 @@ struct ddl_marks {
     bool may_be_unlogged = false;  // the source has moved to another server
     std::vector<std::string> added_columns = {};  // in lower case; also by a rename
     bool has_unknown_columns = false;             // it may have gained columns besides those
-    // A table from outside the capture has replaced one with these columns.
-    std::vector<std::string> replaced_columns = {};
+    // A table from outside the capture has replaced it, and should have no other columns.
+    std::vector<std::string> expected_columns = {};
 
     void note_unknown_change() { is_altered = has_unknown_columns = true; }
 };
@@ -74,6 +74,7 @@ struct table_state {
     std::vector<table_name> unread_keys = {};
     std::vector<std::string> invalid_dates = {};  // NOT NULL columns that had one
     std::string safe_shadow = {};  // the table of an online schema change that keeps all rows
+    std::vector<std::string> shadow_columns = {};  // expected of such a table after its ALTER
     key_marks key_values = {};
     bool has_records = false;     // since its last truncate event
     bool has_changes = false;     // streamed ones are among them
