@@ -653,7 +653,7 @@ def a_copy_that_is_renamed_into_the_capture_is_a_problem(shop):
     shop.restart()
     shop.source("""create table stage_c like items; alter table stage_c add email text;
         rename table items to stage_second, stage_c to items""")
-    shop.reports("shop.items was not captured")
+    shop.reports("shop.items was replaced", "unknown origin (email)")
     shop.weir.stop()
     shop.source(f"""create table stage_b select * from users; drop table users;
         rename table stage_b to backup; alter table backup {RENAME}""")
@@ -691,7 +691,7 @@ def a_renamed_table_is_judged_by_the_columns_it_delivers(shop):
     shop.source(f"""create table stage_a select id, email from users; {swap}
         alter table items {RENAME}; update items set id = 2; alter table items drop address""")
     shop.run()
-    shop.reports("shop.items was not captured")
+    shop.reports("shop.items was replaced", "unknown origin (address)")
 
 
 @scenario
@@ -726,7 +726,17 @@ def a_swap_with_an_unexplained_column_is_a_problem(shop):
     shop.source("""create table _items_gho(primary key(id))
             select items.*, email from items left join users using (id);
         rename table items to _items_del, _items_gho to items""")
-    shop.reports("shop.items was not captured")
+    shop.reports("shop.items was replaced", "unknown origin (email)")
+
+
+@scenario
+def inherited_rules_do_not_excuse_an_unexplained_column(shop):
+    shop.source("create table cards(id int primary key, pan text)")
+    start_masked(shop, **{"columns.mask": ["shop.users.email", "shop.cards.pan"]})
+    shop.source("""create table _users_gho select id, email, pan from users join cards using (id);
+        alter table _users_gho add primary key(id);
+        rename table users to _users_del, _users_gho to users""")
+    shop.reports("shop.users was replaced", "unknown origin (pan)")
 
 
 main()

@@ -393,11 +393,9 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
         task_.tables.note_change(*ruled);
     }
     if (shadowed != nullptr) {
-        if (hides_columns(task_.settings.events.columns, task_.tables.all())) {
-            if (shadowed->shadow_columns.empty())
-                shadowed->shadow_columns = followed_columns(*shadowed);
-            expect_columns(shadowed->shadow_columns, parsed);
-        }
+        if (shadowed->shadow_columns.empty())
+            shadowed->shadow_columns = followed_columns(*shadowed);
+        expect_columns(shadowed->shadow_columns, parsed);
         // These tools copy with INSERT IGNORE.
         auto lenient = parsed;
         lenient.is_strict = false;
@@ -459,9 +457,15 @@ void ddl_follower::check_origin(table_state& table, const table_state& former,
                                 std::vector<std::string> expected) {
     if (task_.settings.captures(former.name)) {
         table.ddl.expected_columns = former.ddl.expected_columns;
-    } else if (hides_columns(task_.settings.events.columns, task_.tables.all()) &&
-               !has_own_rules(former)) {
-        if (expected.empty()) events_.note_unknown_origin(table, renamed_from_outside);
+    } else if (hides_columns(task_.settings.events.columns, task_.tables.all())) {
+        if (has_own_rules(former)) {
+            std::ranges::copy(std::views::keys(former.hidden_columns),
+                              std::back_inserter(expected));
+            std::ranges::copy(former.clear_columns, std::back_inserter(expected));
+        }
+        if (expected.empty())
+            events_.note_unknown_origin(
+                table, "was not captured under its former name " + former.name.text());
         table.ddl.expected_columns = std::move(expected);
     }
 }

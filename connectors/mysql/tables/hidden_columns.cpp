@@ -115,11 +115,13 @@ void expect_columns(std::vector<std::string>& expected, const statement& parsed)
     if (!parsed.may_exist) std::ranges::copy(parsed.added_columns, std::back_inserter(expected));
 }
 
-bool has_unexpected_column(const table_state& table, const table_definition& next) {
-    const auto& expected = table.ddl.expected_columns;
-    return !expected.empty() && !std::ranges::all_of(next.columns, [&](const auto& each) {
-        return has_name(expected, each.name);
-    });
+std::string unexpected_columns(const table_state& table, const table_definition& next) {
+    if (table.ddl.expected_columns.empty()) return {};
+    std::vector<std::string> names;
+    for (const auto& each : next.columns) {
+        if (!has_name(table.ddl.expected_columns, each.name)) names.push_back(each.name);
+    }
+    return base::join(names, ", ");
 }
 
 bool resembles(const table_definition& definition, const table_state& former) {

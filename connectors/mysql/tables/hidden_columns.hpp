@@ -22,7 +22,8 @@ bool has_column(const table_definition& definition, std::string_view name);
 std::vector<std::string> followed_columns(const table_state& table);
 // Adds the columns that an ALTER creates, and the new names of expected ones.
 void expect_columns(std::vector<std::string>& expected, const statement& parsed);
-bool has_unexpected_column(const table_state& table, const table_definition& next);
+// For a message; empty if there are none.
+std::string unexpected_columns(const table_state& table, const table_definition& next);
 // Whether the definition has the columns of `former`, apart from renamed hidden columns.
 bool resembles(const table_definition& definition, const table_state& former);
 // If a hidden column is gone and the binlog has not shown why, any new column may be that one. They

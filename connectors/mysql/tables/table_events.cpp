@@ -73,7 +73,11 @@ void table_events::adopt(table_state& table, const table_definition& definition,
                         "also hides the new ones (" +
                             guesses + "); remove that rule if it is obsolete",
                         true);
-    if (has_unexpected_column(table, definition)) note_unknown_origin(table, renamed_from_outside);
+    if (const auto names = unexpected_columns(table, definition); !names.empty())
+        note_unknown_origin(
+            table,
+            "was replaced by a table that was not captured, and has columns of unknown origin (" +
+                names + ")");
     number_columns(table, definition);
     table.definition = definition;
     table.ddl = {.may_be_unlogged = table.ddl.may_be_unlogged};

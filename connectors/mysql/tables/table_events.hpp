@@ -10,8 +10,6 @@
 
 namespace weir::connectors::mysql {
 
-constexpr std::string_view renamed_from_outside = "was not captured under its former name";
-
 class table_events {
   public:
     table_events(task_state& task, read_history& history)
