@@ -2,7 +2,7 @@
 Method: change keys and parents, also while Weir is stopped, and compare /health and the copy."""
 import json
 
-from mysql_pipeline import FAMILY, GATE, SWAP, logs_cascades, main, numbers, only_on
+from mysql_pipeline import FAMILY, GATE, ITEMS, SWAP, logs_cascades, main, numbers, only_on
 from mysql_server import PASSWORD
 from reading import read_to_end
 from sync_pair import scenario
@@ -311,6 +311,14 @@ def a_due_reread_is_a_problem_after_an_edit_to_flat(shop):
     shop.restart()
     shop.reports("table shop.children")
     shop.settle()
+
+
+@scenario
+def a_view_that_takes_the_name_of_a_table_needs_no_grant(shop):
+    shop.source(ITEMS)
+    shop.after_backlog("rename table items to stock; create view items as select * from stock")
+    shop.equal("stock")
+    assert not shop.source_problems()
 
 
 main()

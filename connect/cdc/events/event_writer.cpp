@@ -342,7 +342,7 @@ class event_writer::state {
                                       : "it is null in the event";
             notices_.lost(*table_, each, outcome + place_text());
             activities_.of(table_->of()).lost_value =
-                table_->of().columns[each.column].name + ": " + each.why;
+                table_->of().columns[each.column].name + ", because it " + each.why;
         }
     }
     std::string place_text() const { return " at " + database_->place_text(*place_); }

@@ -262,7 +262,13 @@ result<std::vector<cascading_key>> read_cascades(session& server, const table_na
     if (rows && !rows->empty())
         return read_cascading_keys(token_reader(rows->front()[1], 0, child.database));
     if (rows || is_missing_table(rows.error())) return {};
-    return pass(rows);
+    if (rows.error().code != server_code::table_denied) return pass(rows);
+    // A view needs another grant, but has no keys.
+    const auto view = server.query("SELECT 1 FROM information_schema.TABLES" + about_table(child) +
+                                   " AND TABLE_TYPE = 'VIEW'");
+    if (!view) return pass(view);
+    if (view->empty()) return pass(rows);
+    return {};
 }
 
 }  // namespace weir::connectors::mysql
