@@ -1,6 +1,6 @@
 """Goal: if grants or gtid_mode keep changes from the source, it catches up or reports that.
 Method: change them on a server of its own, and compare the copy and /health with the server."""
-from mysql_pipeline import FAMILY, ITEMS, logs_cascades, main, mysql_only
+from mysql_pipeline import FAMILY, ITEMS, logs_cascades, main, mysql_only, only_on
 from pipeline_process import weir
 from sync_pair import scenario
 
@@ -153,9 +153,41 @@ def a_child_with_grants_on_columns_is_a_problem(shop):
     shop.use_own_server()
     shop.source(FAMILY + ONLY_MARKS + """grant select on shop.parents to weir;
         grant select(id, parent) on shop.children to weir""")
-    shop.start_copy("children")
-    if not logs_cascades(shop):
+    if shop.server.is_mariadb:
+        shop.start_copy("children")
         shop.reports("may not read the foreign keys of shop.children")
+    else:  # The user could not see an invisible column.
+        shop.run()
+        shop.reports("may not read shop.children", "GRANT SELECT")
+
+
+@scenario
+def an_invisible_column_needs_a_grant(shop):
+    shop.use_own_server()
+    shop.source(ITEMS + "alter table items add h int invisible;" + ONLY_MARKS +
+                "grant select(id, n, s) on shop.items to weir")
+    code, text = shop.check(shop.text(), "--connect")
+    assert code != 0 and "shop.items" in text, text
+
+
+@scenario
+@only_on("8.4")
+def each_database_needs_the_grant_to_lock(shop):
+    shop.use_own_server("--gtid-mode=OFF")
+    shop.source("""create database zone; create table zone.areas(id int primary key);
+        grant lock tables on shop.* to weir""")
+    shop.capture = {"tables": ["shop.*", "zone.*"]}
+    assert "LOCK TABLES" in shop.check(shop.text(), "--connect")[1]
+
+
+@scenario
+def a_database_may_be_named_like_a_system_database(shop):
+    shop.use_own_server()
+    shop.source("""create database SYS; create table SYS.flags(id int primary key);
+        insert into SYS.flags values (1)""")
+    shop.capture = {"dsn": shop.server.dsn(database="")}
+    shop.start_copy()
+    shop.expect('select id from "SYS".flags', 1)
 
 
 @scenario

@@ -270,4 +270,20 @@ def binary_labels_are_the_same_in_snapshot_and_stream(shop):
     assert shop.ids("flags") == [1, 2] and not shop.source_problems()
 
 
+@scenario
+def a_column_may_be_named_like_a_hidden_one(shop):
+    unique = "unique" if shop.server.is_mariadb else ""
+    columns = f"(id int primary key, body text {unique}, DB_ROW_HASH_1 bigint)"
+    shop.source(f"create table known{columns}")
+    shop.start_copy("known")
+    shop.settle()
+    shop.source(f"create table streamed{columns}")
+    for table in "known", "streamed":
+        shop.source(f"insert into {table} values (1, 'a', 7)")
+        shop.await_events(table, 1)
+        shop.settle()
+        assert [each["after"] for each in shop.events(table, "c")] == [
+            {"id": 1, "body": "a", "DB_ROW_HASH_1": 7}]
+
+
 main()

@@ -195,12 +195,12 @@ column_definition plain_definition(const mapped_column& column) {
     return out;
 }
 
-std::size_t visible_columns(const table_map& map) {
-    auto count = map.columns.size();
-    while (count > 0 && map.columns[count - 1].name.starts_with("DB_ROW_HASH_") &&
-           map.columns[count - 1].type == storage_type::big)
-        --count;
-    return count;
+std::size_t count_hash_columns(const table_map& map) {
+    const auto is_hash = [](const mapped_column& each) {
+        return each.name.starts_with("DB_ROW_HASH_") && each.type == storage_type::big;
+    };
+    return static_cast<std::size_t>(
+        std::find_if_not(map.columns.rbegin(), map.columns.rend(), is_hash) - map.columns.rbegin());
 }
 
 }  // namespace
@@ -239,13 +239,14 @@ result<table_map> read_table_map(std::string_view body, bool is_mariadb) {
         if (content.has_failed()) return damaged();
     }
     if (from.has_failed() || storage.has_failed()) return damaged();
+    if (is_mariadb) out.hidden_count = count_hash_columns(out);
     return out;
 }
 
 result<table_definition> definition_of(const table_map& map, const charset_finder& find) {
     table_definition out;
     arena memory;
-    for (const auto& each : std::span(map.columns).first(visible_columns(map))) {
+    for (const auto& each : std::span(map.columns).first(map.columns.size() - map.hidden_count)) {
         auto& made = out.columns.emplace_back(plain_definition(each));
         if (made.kind != column_kind::text && made.kind != column_kind::enumeration &&
             made.kind != column_kind::set)

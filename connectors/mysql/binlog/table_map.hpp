@@ -56,6 +56,8 @@ struct table_map {
     std::vector<mapped_column> columns = {};
     std::vector<std::uint16_t> key = {};
     bool has_names = false;
+    // The last columns, if they are named like those that MariaDB adds for USING HASH.
+    std::size_t hidden_count = 0;
 };
 
 // The table's id and the flags, which precede the rest of the event's body.
@@ -67,7 +69,7 @@ std::optional<table_name> read_mapped_name(std::string_view body);
 result<table_map> read_table_map(std::string_view body, bool is_mariadb);
 
 using charset_finder = std::function<result<const charset*>(std::uint32_t collation)>;
-// For a map with names. It omits MariaDB's hidden columns, which are last.
+// For a map with names. It omits the hidden columns.
 result<table_definition> definition_of(const table_map& map, const charset_finder& find);
 // Whether rows of a map without names can be read by this definition.
 bool fits_storage(const table_map& map, const table_definition& definition);

@@ -109,6 +109,20 @@ bool is_foreign_engine(const std::string& engine) {
     return std::ranges::count(engines, base::lower(engine)) > 0;
 }
 
+// Needs a grant on the whole table. Empty if there is no such table.
+result<std::string> read_create_text(session& server, const table_name& name) {
+    const auto rows = server.query("SHOW CREATE TABLE " + quoted_name(name));
+    if (rows) return rows->empty() ? "" : rows->front()[1];
+    if (is_missing_table(rows.error())) return "";
+    if (rows.error().code != server_code::table_denied) return pass(rows);
+    // A view needs another grant.
+    const auto view = server.query("SELECT 1 FROM information_schema.TABLES" + about_table(name) +
+                                   " AND TABLE_TYPE = 'VIEW'");
+    if (!view) return pass(view);
+    if (view->empty()) return pass(rows);
+    return "";
+}
+
 }  // namespace
 
 bool is_system_database(std::string_view name) {
@@ -120,8 +134,7 @@ result<std::vector<catalog_table>> list_tables(session& server) {
     const auto rows = server.query(
         "SELECT TABLE_SCHEMA, TABLE_NAME, ENGINE, TABLE_ROWS FROM "
         "information_schema.TABLES WHERE TABLE_TYPE IN "
-        "('BASE TABLE', 'SYSTEM VERSIONED') AND TABLE_SCHEMA NOT IN ('mysql', 'sys', "
-        "'performance_schema')");
+        "('BASE TABLE', 'SYSTEM VERSIONED')");
     if (!rows) return pass(rows);
     std::vector<catalog_table> out;
     for (const auto& row : *rows) {
@@ -216,7 +229,7 @@ result<std::string> find_stored_function(session& server, const std::set<std::st
     if (names.empty()) return "";
     const auto rows = server.query(
         "SELECT ROUTINE_NAME FROM information_schema.ROUTINES WHERE ROUTINE_TYPE = 'FUNCTION' AND "
-        "ROUTINE_SCHEMA <> 'sys' AND ROUTINE_NAME IN (" +
+        "HEX(ROUTINE_SCHEMA) <> HEX('sys') AND ROUTINE_NAME IN (" +
         base::join(names, ", ", [](const auto& each) { return quoted_text(each); }) + ")");
     if (!rows) return pass(rows);
     return rows->empty() ? "" : rows->front()[0];
@@ -258,17 +271,20 @@ result<std::vector<table_name>> list_child_tables(session& server) {
 
 // MariaDB hides REFERENTIAL_CONSTRAINTS from a user who may only read.
 result<std::vector<cascading_key>> read_cascades(session& server, const table_name& child) {
-    const auto rows = server.query("SHOW CREATE TABLE " + quoted_name(child));
-    if (rows && !rows->empty())
-        return read_cascading_keys(token_reader(rows->front()[1], 0, child.database));
-    if (rows || is_missing_table(rows.error())) return {};
-    if (rows.error().code != server_code::table_denied) return pass(rows);
-    // A view needs another grant, but has no keys.
-    const auto view = server.query("SELECT 1 FROM information_schema.TABLES" + about_table(child) +
-                                   " AND TABLE_TYPE = 'VIEW'");
-    if (!view) return pass(view);
-    if (view->empty()) return pass(rows);
-    return {};
+    const auto text = read_create_text(server, child);
+    if (!text) return pass(text);
+    if (text->empty()) return {};
+    return read_cascading_keys(token_reader(*text, 0, child.database));
+}
+
+result<> check_readable(session& server, const table_name& name, const std::string& condition) {
+    const auto read =
+        server.execute("SELECT * FROM " + quoted_name(name) +
+                       (condition.empty() ? "" : " WHERE (" + condition + "\n)") + " LIMIT 0");
+    if (!read || server.is_mariadb()) return read;
+    // MySQL does not check the grants of invisible columns for that query.
+    const auto text = read_create_text(server, name);
+    return text ? result<>() : pass(text);
 }
 
 }  // namespace weir::connectors::mysql

@@ -57,5 +57,8 @@ std::vector<std::string> read_grants(session& server);
 result<std::vector<table_name>> list_child_tables(session& server);
 // Empty if the table does not exist.
 result<std::vector<cascading_key>> read_cascades(session& server, const table_name& child);
+// Fails unless the user may read all columns, because the catalog omits the others. It also tries
+// the condition, if there is one.
+result<> check_readable(session& server, const table_name& name, const std::string& condition);
 
 }  // namespace weir::connectors::mysql

@@ -109,10 +109,7 @@ result<> chunk_reader::run(const read_job& job) {
         if (is_cancelled_) return {};
         server_ = std::move(*opened);
     }
-    // information_schema would omit the columns that the user may not read.
-    const auto readable = server_->execute(
-        "SELECT * FROM " + quoted_name(job.table) +
-        (job.condition.empty() ? "" : " WHERE (" + job.condition + "\n)") + " LIMIT 0");
+    const auto readable = check_readable(*server_, job.table, job.condition);
     const bool is_missing = !readable && is_missing_table(readable.error());
     if (!readable && !is_missing) return readable;
     auto table = is_missing ? described_table() : describe_table(*server_, job.table);

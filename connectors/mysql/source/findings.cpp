@@ -1,6 +1,7 @@
 #include "connectors/mysql/source/findings.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include "base/text/ascii.hpp"
 #include "base/text/lists.hpp"
@@ -276,9 +277,7 @@ result<> check_columns(session& server, const source_settings& settings,
     column_checker columns(settings, server.is_mariadb(), into);
     for (const auto& each : captured) {
         const auto filter = settings.snapshot.filter_of(each.name);
-        const auto readable =
-            server.execute("SELECT * FROM " + quoted_name(each.name) +
-                           (filter.empty() ? "" : " WHERE (" + filter + "\n)") + " LIMIT 0");
+        const auto readable = check_readable(server, each.name, filter);
         constexpr unsigned first_client_code = 2000;
         if (!readable && readable.error().code / 1000 == first_client_code / 1000) return readable;
         if (!readable && readable.error().code == server_code::table_denied)
@@ -304,13 +303,20 @@ result<> check_columns(session& server, const source_settings& settings,
 }
 
 // Without GTIDs, a chunk's low mark needs a brief lock.
-result<> check_lock(session& server, const table_name& table, std::vector<finding>& into) {
+result<> check_locks(session& server, std::span<const catalog_table> captured,
+                     std::vector<finding>& into) {
     constexpr unsigned database_denied = 1044;
-    // A name that does not exist shows the grant without locking anything.
-    const auto locked = server.execute(
-        "LOCK TABLES " + quoted_name(table_name{table.database, "weir probe"}) + " READ");
-    if (locked) return server.execute("UNLOCK TABLES");
-    if (locked.error().code != database_denied) return {};
+    std::set<std::string> databases;
+    bool is_denied = false;
+    for (const auto& each : captured) {
+        if (!databases.insert(each.name.database).second) continue;
+        // A name that does not exist shows the grant without locking anything.
+        const auto locked = server.execute(
+            "LOCK TABLES " + quoted_name(table_name{each.name.database, "weir probe"}) + " READ");
+        if (auto done = locked ? server.execute("UNLOCK TABLES") : result<>(); !done) return done;
+        is_denied |= !locked && locked.error().code == database_denied;
+    }
+    if (!is_denied) return {};
     const auto account = read_account(server);
     if (!account) return pass(account);
     into.push_back({severity::stops_new_source,
@@ -509,9 +515,8 @@ result<std::vector<finding>> table_findings(session& server, const server_facts&
                            "tables"});
     }
     auto done = check_columns(server, settings, captured, out);
-    if (done && !facts.has_gtids() && !captured.empty() &&
-        settings.snapshot.mode != snapshot_mode::never)
-        done = check_lock(server, captured.front().name, out);
+    if (done && !facts.has_gtids() && settings.snapshot.mode != snapshot_mode::never)
+        done = check_locks(server, captured, out);
     if (!done) return pass(done);
     if (facts.logs_cascades()) return out;
     const auto cascades = read_cascade_graph(server, settings);
