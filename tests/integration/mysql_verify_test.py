@@ -6,7 +6,7 @@ import os
 import re
 import threading
 
-from mysql_pipeline import ITEMS, main, numbers
+from mysql_pipeline import ITEMS, main, numbers, only_on
 from mysql_server import execute
 from node import WEIR
 from pipeline_process import weir
@@ -92,7 +92,8 @@ def cutover_names_what_postgres_does_differently(shop):
     shop.source("""create table posts(id int primary key, body longtext, slug varchar(50),
             at datetime default current_timestamp, short float default 1.25,
             fine float default 1.2345678, kind varbinary(9) default 'any',
-            round float default 1000001, key(body(10)), unique key(slug(3), id));
+            round float default 1000001, pad binary(3) default 'a',
+            key(body(10)), unique key(slug(3), id));
         insert into posts(id) values (7);
         create table grouped(g int, id int auto_increment, primary key(g, id)) engine = myisam""")
     shop.start_copy("grouped")
@@ -105,7 +106,8 @@ def cutover_names_what_postgres_does_differently(shop):
                  "column id lacks the source's counter for each group"):
         assert each in text, (each, text)
     assert "INDEX ON" not in text, text
-    assert shop.target("insert into shop.posts(id) values (1) returning kind = 'any'") == [(True,)]
+    assert shop.target("""insert into shop.posts(id) values (1)
+        returning kind = 'any', encode(pad, 'hex')""") == [(True, "610000")]
 
 
 @full_scenario
@@ -399,6 +401,22 @@ def existing_columns_that_round_events_are_a_problem(shop):
     problem(shop, "copy", "column fine")
     found = set(re.findall(r"column (\w+) of table public.t has", shop.weir.trace("copy")))
     assert found == {"fine", "span", "code", "ratio", "big", "price"}, found
+
+
+@full_scenario
+@only_on("mariadb")
+def cutover_takes_no_period_for_a_column(shop):
+    shop.source("""create table t(id int, s date, e date, period for v(s, e),
+        primary key(id, v without overlaps))""")
+    shop.start_copy("t")
+    assert "index PRIMARY on an expression or a period" in verb(shop, "cutover", 0)
+
+
+@full_scenario
+def cutover_keeps_the_direction_of_an_index(shop):
+    shop.source(ITEMS + "create index k on items(n desc, id)")
+    shop.start_copy("items")
+    assert '("n" DESC, "id");' in verb(shop, "cutover", 0)
 
 
 main()

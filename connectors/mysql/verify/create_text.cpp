@@ -10,11 +10,12 @@
 namespace weir::connectors::mysql::verify {
 namespace {
 
-// Printable ASCII, without the "?" that may stand for another byte.
+// Printable ASCII and the padding of BINARY, without the "?" that may stand for another byte.
 bool is_plain_string(const token_reader::token& token) {
     return token.is == token_reader::kind::string && !token.text.empty() &&
-           std::ranges::all_of(token.text,
-                               [](char each) { return each >= ' ' && each <= '~' && each != '?'; });
+           std::ranges::all_of(token.text, [](char each) {
+               return each == '\0' || (each >= ' ' && each <= '~' && each != '?');
+           });
 }
 
 // The server shows bytes, characters beyond U+FFFF and long FLOATs in a form that may lose some.
@@ -141,20 +142,28 @@ class create_reader {
         columns_.push_back(std::move(out));
     }
 
-    // Nothing if the list has an expression. `parts` gets each part as Postgres's SQL.
-    std::optional<tree> read_columns(std::vector<std::string>* parts = nullptr) {
+    struct index_parts {
+        std::vector<std::string> sql;  // for Postgres
+        std::vector<std::string> descending;
+    };
+
+    // Nothing if the list has an expression or a period.
+    std::optional<tree> read_columns(index_parts* parts = nullptr) {
         auto out = tree::array();
         if (!tokens_.accept("(")) return std::nullopt;
         do {
             if (!is_at_name()) return std::nullopt;
             const auto name = tokens_.take().text;
+            if (tokens_.is("without")) return std::nullopt;
             out.push_back(name);
             if (parts != nullptr)
-                parts->push_back(tokens_.accept("(")
-                                     ? "substr(" + name + ", 1, " + tokens_.take().text + ")"
-                                     : name);
-            while (!tokens_.at_end() && (tokens_.depth() > 2 || !tokens_.is(", )")))
+                parts->sql.push_back(tokens_.accept("(")
+                                         ? "substr(" + name + ", 1, " + tokens_.take().text + ")"
+                                         : name);
+            while (!tokens_.at_end() && (tokens_.depth() > 2 || !tokens_.is(", )"))) {
+                if (parts != nullptr && tokens_.is("desc")) parts->descending.push_back(name);
                 tokens_.take();
+            }
         } while (tokens_.accept(","));
         tokens_.accept(")");
         return out;
@@ -165,26 +174,27 @@ class create_reader {
         const bool is_unique = is_primary || tokens_.accept("unique");
         tokens_.accept("key");
         const auto name = is_at_name() ? tokens_.take().text : "PRIMARY";
-        std::vector<std::string> parts;
+        index_parts parts;
         auto columns = read_columns(&parts);
         if (!columns) {
             remarks_.push_back(std::string("the source has the ") + (is_unique ? "unique " : "") +
-                               "index " + name + " on an expression");
+                               "index " + name + " on an expression or a period");
             return;
         }
         if (counter_ && columns->items().front().string() == columns_[*counter_]["name"].string())
             is_counter_first_ = true;
         // An index on the whole column would allow more rows, and fail on long values.
-        if (!std::ranges::equal(parts, columns->items(), {}, {}, &tree::string)) {
+        if (!std::ranges::equal(parts.sql, columns->items(), {}, {}, &tree::string)) {
             remarks_.push_back(std::string("the source's ") + (is_unique ? "unique " : "") +
                                "index " + name +
                                " covers only a prefix; in Postgres, create it on (" +
-                               base::join(parts, ", ") + ")");
+                               base::join(parts.sql, ", ") + ")");
             if (!is_primary) return;
         }
         indexes_.push_back(tree::object({{"name", name},
                                          {"is_primary", is_primary},
                                          {"is_unique", is_unique},
+                                         {"descending", tree::array_of(parts.descending)},
                                          {"columns", std::move(*columns)}}));
     }
 

@@ -265,15 +265,20 @@ class gap_finder {
         if (std::ranges::any_of(copy_.indexes, serves)) return;
         const bool has_primary =
             std::ranges::any_of(copy_.indexes, &copy_definition::index::is_primary);
-        const auto sql = is_primary && !has_primary
-                             ? alter_ + "ADD PRIMARY KEY "
-                             : std::string("CREATE ") + (is_unique ? "UNIQUE " : "") + "INDEX ON " +
-                                   copy_.name.quoted() + " ";
+        const bool adds_primary = is_primary && !has_primary;
+        const auto descending = columns_in(source["descending"]);
+        const auto parts = base::join(columns, ", ", [&](const std::string& each) {
+            const bool descends = !adds_primary && std::ranges::count(descending, each) > 0;
+            return connection::identifier(each) + (descends ? " DESC" : "");
+        });
+        const auto sql = adds_primary ? alter_ + "ADD PRIMARY KEY "
+                                      : std::string("CREATE ") + (is_unique ? "UNIQUE " : "") +
+                                            "INDEX ON " + copy_.name.quoted() + " ";
         const auto subject = is_primary ? "primary key"
                                         : (is_unique ? "unique index " : "index ") +
                                               std::string(source["name"].string());
         out_.push_back({is_primary ? remedy::required : remedy::optional,
-                        "the copy lacks the " + subject, sql + column_list(columns) + ";"});
+                        "the copy lacks the " + subject, sql + "(" + parts + ");"});
     }
 
     bool is_same_key(const tree& source, const copy_definition::foreign_key& copy) const {
