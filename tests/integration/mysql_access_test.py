@@ -166,8 +166,10 @@ def an_invisible_column_needs_a_grant(shop):
     shop.use_own_server()
     shop.source(ITEMS + "alter table items add h int invisible;" + ONLY_MARKS +
                 "grant select(id, n, s) on shop.items to weir")
-    code, text = shop.check(shop.text(), "--connect")
-    assert code != 0 and "shop.items" in text, text
+    for grant in "usage", "show view":
+        shop.source(f"grant {grant} on *.* to weir")
+        code, text = shop.check(shop.text(), "--connect")
+        assert code != 0 and "may not read shop.items" in text, text
 
 
 @scenario

@@ -271,19 +271,27 @@ def binary_labels_are_the_same_in_snapshot_and_stream(shop):
 
 
 @scenario
-def a_column_may_be_named_like_a_hidden_one(shop):
-    unique = "unique" if shop.server.is_mariadb else ""
-    columns = f"(id int primary key, body text {unique}, DB_ROW_HASH_1 bigint)"
-    shop.source(f"create table known{columns}")
-    shop.start_copy("known")
-    shop.settle()
-    shop.source(f"create table streamed{columns}")
-    for table in "known", "streamed":
-        shop.source(f"insert into {table} values (1, 'a', 7)")
-        shop.await_events(table, 1)
-        shop.settle()
-        assert [each["after"] for each in shop.events(table, "c")] == [
-            {"id": 1, "body": "a", "DB_ROW_HASH_1": 7}]
+def a_column_named_like_a_hidden_one_is_kept_or_refused(shop):
+    create = "create table t(id int primary key, DB_ROW_HASH_1 bigint); insert into t values (1, 7)"
+    shop.after_backlog(create + "; drop table t")
+    if shop.server.is_mariadb:
+        shop.reports("shop.t has a name that begins with DB_ROW_HASH_")
+        shop.source(create)
+        assert "like MariaDB's internal columns" in shop.check(shop.text(), "--connect")[1]
+    else:
+        assert [each["after"] for each in shop.events("t", "c")] == [{"id": 1, "DB_ROW_HASH_1": 7}]
+
+
+@scenario
+@only_on("mariadb")
+def a_dropped_period_is_no_column(shop):
+    shop.source("""create table t(id int primary key, period int, s date, e date,
+        period for p(s, e)); insert into t values (1, 8, '2020-01-01', '2021-01-01')""")
+    shop.capture = {"skipped.operations": "d"}
+    shop.start_copy("t")
+    shop.source("""delete from t; alter table t drop period for p;
+        insert into t values (2, 9, '2020-01-01', '2021-01-01')""")
+    shop.expect("select id, period from shop.t order by id", (1, 8), (2, 9))
 
 
 main()

@@ -406,7 +406,7 @@ def existing_columns_that_round_events_are_a_problem(shop):
 @full_scenario
 @only_on("mariadb")
 def cutover_takes_no_period_for_a_column(shop):
-    shop.source("""create table t(id int, s date, e date, period for v(s, e),
+    shop.source("""create table t(id int auto_increment, s date, e date, period for v(s, e),
         primary key(id, v without overlaps))""")
     shop.start_copy("t")
     assert "index PRIMARY on an expression or a period" in verb(shop, "cutover", 0)

@@ -78,11 +78,19 @@ void read_modified_column(token_reader& tokens, statement& into) {
                  clause_has(tokens, "as") ? row_effect::replaces_rows : row_effect::changes_values);
 }
 
+// A column may be named period too.
+bool is_period(token_reader tokens) {
+    return tokens.accept("period") && tokens.is("for if");
+}
+
 void read_add(token_reader& tokens, statement& into) {
-    into.may_drop_rows |= tokens.is("period");
     // These make columns NOT NULL, which replaces their nulls unless the mode is strict.
-    if (tokens.is("period") || has_ahead(tokens, "primary"))
+    if (is_period(tokens) || has_ahead(tokens, "primary"))
         raise_effect(into, row_effect::changes_values);
+    if (is_period(tokens)) {
+        into.may_drop_rows = true;
+        return;
+    }
     if (tokens.is("index key unique fulltext spatial constraint foreign check partition primary")) {
         into.may_drop_rows |= tokens.find("unique primary foreign check ,") && !tokens.is(",");
         return;
@@ -101,7 +109,7 @@ void read_drop(token_reader& tokens, statement& into) {
         into.dropped_constraints.push_back(tokens.take().text);
         return;
     }
-    if (tokens.is("index key check primary")) return;
+    if (tokens.is("index key check primary") || is_period(tokens)) return;
     tokens.accept("column");
     tokens.skip("if exists");
     into.dropped_columns.push_back(tokens.take_column());
@@ -333,6 +341,14 @@ std::set<std::string> read_calls(token_reader tokens) {
     return out;
 }
 
+bool has_hash_name(token_reader tokens) {
+    while (!tokens.at_end()) {
+        const auto next = tokens.take();
+        if (next.is != token_reader::kind::string && is_hash_name(next.text)) return true;
+    }
+    return false;
+}
+
 std::vector<std::string> read_name_list(token_reader& tokens) {
     std::vector<std::string> out;
     while (tokens.accept("( ,"))
@@ -388,7 +404,21 @@ statement read_statement(token_reader tokens) {
     if (out.is == verb::create || out.is == verb::alter) {
         // A parent without a database is in that of its child.
         whole.use_database(out.tables.front().database);
+        out.has_hash_name = has_hash_name(whole);
         out.foreign_keys = read_cascading_keys(whole);
+    }
+    return out;
+}
+
+std::vector<std::string> read_column_names(token_reader tokens) {
+    std::vector<std::string> out;
+    while (!tokens.at_end()) {
+        const bool begins_item = tokens.is(tokens.depth() == 0 ? "(" : ",") && tokens.depth() <= 1;
+        const bool ends_list = tokens.depth() == 1 && tokens.is(")");
+        if (ends_list) break;
+        tokens.take();
+        if (begins_item && tokens.peek().is == token_reader::kind::quoted_name)
+            out.push_back(tokens.peek().text);
     }
     return out;
 }

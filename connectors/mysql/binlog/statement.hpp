@@ -76,13 +76,16 @@ struct statement {
     std::vector<std::string> dropped_columns = {};
     std::vector<std::string> modified_columns = {};
     std::vector<std::pair<std::string, std::string>> renamed_columns = {};
-    bool has_query = false;  // CREATE TABLE ... SELECT, logged without its rows
+    bool has_hash_name = false;  // see is_hash_name()
+    bool has_query = false;      // CREATE TABLE ... SELECT, logged without its rows
     std::vector<std::string> catalog_columns = {};  // of that table; see ddl_follower::resolve()
     std::set<std::string> calls = {};  // of a logged write or query: each name before a parenthesis
 };
 
 statement read_statement(token_reader tokens);
 
+// Takes the text of SHOW CREATE TABLE, with quoted names.
+std::vector<std::string> read_column_names(token_reader tokens);
 // Takes the text of CREATE TABLE or ALTER TABLE.
 std::vector<cascading_key> read_cascading_keys(token_reader tokens);
 

@@ -197,7 +197,7 @@ column_definition plain_definition(const mapped_column& column) {
 
 std::size_t count_hash_columns(const table_map& map) {
     const auto is_hash = [](const mapped_column& each) {
-        return each.name.starts_with("DB_ROW_HASH_") && each.type == storage_type::big;
+        return is_hash_name(each.name) && each.type == storage_type::big;
     };
     return static_cast<std::size_t>(
         std::find_if_not(map.columns.rbegin(), map.columns.rend(), is_hash) - map.columns.rbegin());

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "connect/cdc/model/change.hpp"
@@ -76,5 +77,10 @@ struct table_definition {
 
     bool operator==(const table_definition&) const = default;
 };
+
+// MariaDB adds such a column for each USING HASH. A table map cannot tell it from a user's column.
+inline bool is_hash_name(std::string_view column) {
+    return column.starts_with("DB_ROW_HASH_");
+}
 
 }  // namespace weir::connectors::mysql

@@ -109,7 +109,7 @@ bool is_foreign_engine(const std::string& engine) {
     return std::ranges::count(engines, base::lower(engine)) > 0;
 }
 
-// Needs a grant on the whole table. Empty if there is no such table.
+// Needs any grant on the whole table. Empty if there is no such table.
 result<std::string> read_create_text(session& server, const table_name& name) {
     const auto rows = server.query("SHOW CREATE TABLE " + quoted_name(name));
     if (rows) return rows->empty() ? "" : rows->front()[1];
@@ -182,6 +182,11 @@ result<described_table> describe_table(session& server, const table_name& name) 
             return fail("column " + row[0] + " of " + name.text() + " has the type " + row[1] +
                         ", which Weir cannot decode. If it is a time in an old format, ALTER TABLE "
                         "... FORCE converts it; change YEAR(2) to YEAR");
+        if (server.is_mariadb() && is_hash_name(row[0]))
+            return std::unexpected(error{
+                "column " + row[0] + " of " + name.text() +
+                    " is named like MariaDB's internal columns, so Weir cannot capture its table",
+                error_kind::permanent, unsupported_table_code});
         column->name = row[0];
         column->is_nullable = row[2] == "YES";
         if (column->kind == column_kind::text || !column->labels.empty())
@@ -284,7 +289,11 @@ result<> check_readable(session& server, const table_name& name, const std::stri
     if (!read || server.is_mariadb()) return read;
     // MySQL does not check the grants of invisible columns for that query.
     const auto text = read_create_text(server, name);
-    return text ? result<>() : pass(text);
+    if (!text) return pass(text);
+    if (!text->contains(" INVISIBLE")) return {};
+    const auto columns = base::join(read_column_names(token_reader(*text, 0, name.database)), ", ",
+                                    [](const auto& each) { return quoted_name(each); });
+    return server.execute("SELECT " + columns + " FROM " + quoted_name(name) + " LIMIT 0");
 }
 
 }  // namespace weir::connectors::mysql

@@ -27,6 +27,10 @@ enum : unsigned {
 };
 }
 
+inline bool lacks_grant(const error& failure) {
+    return failure.code == server_code::table_denied || failure.code == server_code::column_denied;
+}
+
 inline bool is_missing_table(const error& failure) {
     return failure.code == server_code::no_such_table ||
            failure.code == server_code::no_such_database;

@@ -163,6 +163,11 @@ result<> change_writer::follow_ddl(statement parsed) {
             write_truncate(*table);
         return {};
     }
+    // The catalog may have lost the column by now, so describe_table() cannot refuse it.
+    if (parsed.has_hash_name && with_.task.facts.is_mariadb)
+        with_.task.note_doubt("a statement for table " + parsed.tables.front().text() +
+                              " has a name that begins with DB_ROW_HASH_, and changes may lack "
+                              "such a column; rename it");
     ddl_.apply(parsed);
     for (const auto& each : parsed.tables)
         with_.binder.forget(each);

@@ -280,7 +280,7 @@ result<> check_columns(session& server, const source_settings& settings,
         const auto readable = check_readable(server, each.name, filter);
         constexpr unsigned first_client_code = 2000;
         if (!readable && readable.error().code / 1000 == first_client_code / 1000) return readable;
-        if (!readable && readable.error().code == server_code::table_denied)
+        if (!readable && lacks_grant(readable.error()))
             into.push_back(
                 {severity::stops_new_source, "the user may not read " + each.name.text() +
                                                  ". Run: GRANT SELECT ON " +

@@ -4,7 +4,6 @@
 
 #include "base/text/ascii.hpp"
 #include "connectors/mysql/snapshot/row_query.hpp"
-#include "connectors/mysql/tables/hidden_columns.hpp"
 #include "connectors/mysql/values/relation_of.hpp"
 
 namespace weir::connectors::mysql {
@@ -33,24 +32,6 @@ bool may_lack_characters(const table_definition& table) {
         return std::ranges::any_of(column.labels,
                                    [](const auto& each) { return each.contains('?'); });
     });
-}
-
-// A user's column may be named like a hidden one. The stored definition holds until DDL names the
-// table.
-result<> keep_user_columns(task_state& task, table_map& map) {
-    const auto* known = task.tables.find(map.name);
-    if (map.hidden_count == 0 || known == nullptr) return {};
-    auto now = result<described_table>();
-    if (!known->definition || known->ddl.is_altered) now = describe_table(*task.server, map.name);
-    if (!now && now.error().kind == error_kind::temporary) return pass(now);
-    const auto is_listed = [&](const std::string& name) {
-        return (now && has_column(now->definition, name)) ||
-               known->numbers.contains(base::lower(name));
-    };
-    while (map.hidden_count > 0 &&
-           is_listed(map.columns[map.columns.size() - map.hidden_count].name))
-        --map.hidden_count;
-    return {};
 }
 
 }  // namespace
@@ -95,7 +76,6 @@ result<> table_binder::read_layout(std::string_view body, bound_table& into) {
             return {};
         }
     }
-    if (auto kept = keep_user_columns(task_, *map); !kept) return kept;
     const bool knows_columns =
         is_known_table && !known->ddl.is_altered && !may_lack_characters(*known->definition);
     if (!map->has_names && !knows_columns)

@@ -175,14 +175,15 @@ class create_reader {
         tokens_.accept("key");
         const auto name = is_at_name() ? tokens_.take().text : "PRIMARY";
         index_parts parts;
+        if (auto first = tokens_; counter_ && first.accept("(") &&
+                                  first.peek().text == columns_[*counter_]["name"].string())
+            is_counter_first_ = true;
         auto columns = read_columns(&parts);
         if (!columns) {
             remarks_.push_back(std::string("the source has the ") + (is_unique ? "unique " : "") +
                                "index " + name + " on an expression or a period");
             return;
         }
-        if (counter_ && columns->items().front().string() == columns_[*counter_]["name"].string())
-            is_counter_first_ = true;
         // An index on the whole column would allow more rows, and fail on long values.
         if (!std::ranges::equal(parts.sql, columns->items(), {}, {}, &tree::string)) {
             remarks_.push_back(std::string("the source's ") + (is_unique ? "unique " : "") +

@@ -192,13 +192,10 @@ class provided_tables final : public sdk::table_provider {
     result<tree> add_table(const table_state& state) {
         const auto& name = state.name;
         auto& scan = scans_.emplace_back();
-        // information_schema would omit the columns that the user may not read, and * has no
-        // invisible ones. This statement needs a grant on the whole table.
-        const auto readable = server_->query("SHOW CREATE TABLE " + quoted_name(name));
-        const bool is_denied = !readable && (readable.error().code == server_code::table_denied ||
-                                             readable.error().code == server_code::column_denied);
-        auto table = is_denied ? fail("the source's user may not read all of its columns")
-                               : describe_table(*server_, name);
+        const auto readable = check_readable(*server_, name, "");
+        auto table = !readable && lacks_grant(readable.error())
+                         ? fail("the source's user may not read all of its columns")
+                         : describe_table(*server_, name);
         if (table && table->definition.columns.empty())
             table = fail("it was dropped, or the source's user may not read it");
         auto charsets = table ? charsets_of(table->definition, charsets_, *server_) : pass(table);
