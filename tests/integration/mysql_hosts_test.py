@@ -255,4 +255,27 @@ def check_names_a_filter_of_marked_events(shop):
     assert "replicate_events_marked_for_skip" in shop.check(shop.text(), "--connect")[1]
 
 
+@scenario
+@only_on("mariadb")
+def a_virtual_column_on_a_replica_is_reported_once(shop):
+    primary, replica = create_pair(shop)
+    shop.source("alter table items add v int as (n + 1) virtual, add w int as (n + 2) stored")
+    replica.catch_up(primary)
+    shop.capture = {"dsn": replica.dsn()}
+    shop.start_copy("items")
+    assert not shop.source_problems()
+    shop.source("set binlog_row_image = minimal; update items set n = 5")
+    shop.reports("the virtual column shop.items.v")
+    assert "items.w" not in shop.source_problems()
+    shop.settle()
+    shop.capture["on_difference"] = "accept"
+    shop.restart()
+    shop.settle()
+    del shop.capture["on_difference"]
+    shop.restart()
+    shop.source("set binlog_row_image = full")
+    shop.apply("items", "update items set n = 6")
+    assert not shop.source_problems()
+
+
 main()

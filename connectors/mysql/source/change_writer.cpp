@@ -6,6 +6,7 @@
 #include "connect/cdc/requests/signal.hpp"
 #include "connectors/mysql/server/catalog.hpp"
 #include "connectors/mysql/source/findings.hpp"
+#include "connectors/mysql/tables/hidden_columns.hpp"
 
 namespace weir::connectors::mysql {
 namespace {
@@ -238,6 +239,7 @@ result<> change_writer::take_event(const cdc::logged_message& logged) {
                         "FULL; correct that, and send it again");
     if (!is_readable) return {};
     if (auto adopted = table_->is_captured ? adopt(*table_) : result<>(); !adopted) return adopted;
+    if (auto checked = check_virtual_columns(*table_); !checked) return checked;
     if (rows_.open(event_, *table_->layout)) return {};
     return fail("the rows of " + table_->name.text() + " at " + task.origin.file + ":" +
                 std::to_string(logged.at.bytes) + " do not fit their table map");
@@ -260,6 +262,31 @@ result<> change_writer::adopt(bound_table& table) {
     }
     with_.events.adopt(*table.state, definition);
     table.relation = table.state->relation;
+    return {};
+}
+
+// A MariaDB replica does not compute the virtual columns that its primary's event lacks, and logs
+// outdated values for them. Its binlog does not show whether that has happened.
+result<> change_writer::check_virtual_columns(bound_table& table) {
+    auto& task = with_.task;
+    if (!task.facts.is_mariadb || !table.is_captured || table.has_checked_virtual_columns ||
+        with_.stream.committed()->server_id == own_server_id_)
+        return {};
+    const auto generated = list_generated_columns(*task.server, table.name);
+    if (!generated) return pass(generated);
+    table.has_checked_virtual_columns = true;
+    auto& reported = table.state->virtual_columns;
+    for (const auto& each : *generated) {
+        const auto only = with_column(*table.state, each.name);
+        if (each.is_stored || std::ranges::count(reported, each.name) > 0 ||
+            !task.settings.events.columns.captures(only, only.columns.front()))
+            continue;
+        reported.push_back(each.name);
+        task.tables.note_change(*table.state);
+        task.note_doubt("the virtual column " + table.name.text() + "." + each.name +
+                        " is wrong in replicated changes unless the primary has it too, and has "
+                        "binlog_row_image = FULL; check both");
+    }
     return {};
 }
 

@@ -1,6 +1,7 @@
 // change_writer: writes a committed transaction as events, over as many batches as it needs.
 #pragma once
 
+#include "base/text/numbers.hpp"
 #include "connectors/mysql/snapshot/backfill.hpp"
 #include "connectors/mysql/source/read_requests.hpp"
 #include "connectors/mysql/source/table_binder.hpp"
@@ -40,6 +41,7 @@ class change_writer {
     void write_truncate(table_state& table);
     result<> take_event(const cdc::logged_message& logged);
     result<> adopt(bound_table& table);
+    result<> check_virtual_columns(bound_table& table);
     void write_row();
     void follow_update();
     // Returns whether it has become a record.
@@ -47,6 +49,8 @@ class change_writer {
 
     tools with_;
     ddl_follower ddl_;
+    std::uint32_t own_server_id_ =
+        base::parse_number<std::uint32_t>(with_.task.facts.variable("server_id")).value_or(0);
     bool is_open_ = false;
     bool has_records_ = false;
     cdc::transaction_context context_;

@@ -14,6 +14,7 @@ struct bound_table : table_interest {
     std::optional<row_layout> layout = {};  // only a parent that is not captured may lack it
     bool is_signal_table = false;
     bool is_parent = false;
+    bool has_checked_virtual_columns = false;
     std::vector<std::size_t> referenced = {};  // the columns whose updates cascade
     // Set once its definition is adopted.
     table_state* state = nullptr;

@@ -72,7 +72,8 @@ struct table_state {
     std::vector<cascading_key> foreign_keys = {};
     // This table and its ancestors, as far as the user may not read their foreign keys.
     std::vector<table_name> unread_keys = {};
-    std::vector<std::string> invalid_dates = {};  // NOT NULL columns that had one
+    std::vector<std::string> invalid_dates = {};    // NOT NULL columns that had one
+    std::vector<std::string> virtual_columns = {};  // those that were reported on a replica
     std::string safe_shadow = {};  // the table of an online schema change that keeps all rows
     std::vector<std::string> shadow_columns = {};  // expected of such a table after its ALTER
     key_marks key_values = {};
