@@ -265,8 +265,7 @@ def a_virtual_column_on_a_replica_is_reported_once(shop):
     shop.start_copy("items")
     assert not shop.source_problems()
     shop.source("set binlog_row_image = minimal; update items set n = 5")
-    shop.reports("the virtual column shop.items.v")
-    assert "items.w" not in shop.source_problems()
+    shop.reports("the virtual columns of shop.items (v)", "weir snapshot shop shop.items")
     shop.settle()
     shop.capture["on_difference"] = "accept"
     shop.restart()
@@ -276,6 +275,18 @@ def a_virtual_column_on_a_replica_is_reported_once(shop):
     shop.source("set binlog_row_image = full")
     shop.apply("items", "update items set n = 6")
     assert not shop.source_problems()
+
+
+@scenario
+@only_on("mariadb")
+def a_virtual_column_on_galera_is_reported(shop):
+    first, second = shop.cleanup.enter_context(galera_pair())
+    shop.use(first)
+    shop.source.create()
+    shop.source(ITEMS + "alter table items add v int as (n + 1) virtual")
+    shop.start_copy("items")
+    second.sql("set wsrep_sync_wait = 7, binlog_row_image = minimal; update shop.items set n = 5")
+    shop.reports("the virtual columns of shop.items (v)")
 
 
 main()

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "base/text/ascii.hpp"
+#include "base/text/lists.hpp"
+#include "base/text/numbers.hpp"
 #include "connect/cdc/requests/signal.hpp"
 #include "connectors/mysql/server/catalog.hpp"
 #include "connectors/mysql/source/findings.hpp"
@@ -25,6 +27,12 @@ bool ends_row_version(const table_definition& table, const row_cursor& rows) {
 }
 
 }  // namespace
+
+change_writer::change_writer(const tools& with) : with_(with), ddl_(with.task, with.events) {
+    const auto& facts = with.task.facts;
+    if (!facts.is_galera())
+        local_server_id_ = base::parse_number<std::uint32_t>(facts.variable("server_id"));
+}
 
 result<> change_writer::write() {
     auto& task = with_.task;
@@ -239,7 +247,7 @@ result<> change_writer::take_event(const cdc::logged_message& logged) {
                         "FULL; correct that, and send it again");
     if (!is_readable) return {};
     if (auto adopted = table_->is_captured ? adopt(*table_) : result<>(); !adopted) return adopted;
-    if (auto checked = check_virtual_columns(*table_); !checked) return checked;
+    if (auto checked = check_virtual_columns(*table_, next.server_id); !checked) return checked;
     if (rows_.open(event_, *table_->layout)) return {};
     return fail("the rows of " + table_->name.text() + " at " + task.origin.file + ":" +
                 std::to_string(logged.at.bytes) + " do not fit their table map");
@@ -267,26 +275,29 @@ result<> change_writer::adopt(bound_table& table) {
 
 // A MariaDB replica does not compute the virtual columns that its primary's event lacks, and logs
 // outdated values for them. Its binlog does not show whether that has happened.
-result<> change_writer::check_virtual_columns(bound_table& table) {
+result<> change_writer::check_virtual_columns(bound_table& table, std::uint32_t server_id) {
     auto& task = with_.task;
-    if (!task.facts.is_mariadb || !table.is_captured || table.has_checked_virtual_columns ||
-        with_.stream.committed()->server_id == own_server_id_)
+    if (!table.is_captured || table.has_checked_virtual_columns || !task.facts.is_mariadb ||
+        server_id == local_server_id_)
         return {};
     const auto generated = list_generated_columns(*task.server, table.name);
     if (!generated) return pass(generated);
     table.has_checked_virtual_columns = true;
     auto& reported = table.state->virtual_columns;
+    std::vector<std::string> names;
     for (const auto& each : *generated) {
         const auto only = with_column(*table.state, each.name);
-        if (each.is_stored || std::ranges::count(reported, each.name) > 0 ||
-            !task.settings.events.columns.captures(only, only.columns.front()))
-            continue;
-        reported.push_back(each.name);
-        task.tables.note_change(*table.state);
-        task.note_doubt("the virtual column " + table.name.text() + "." + each.name +
-                        " is wrong in replicated changes unless the primary has it too, and has "
-                        "binlog_row_image = FULL; check both");
+        if (!each.is_stored && std::ranges::count(reported, each.name) == 0 &&
+            task.settings.events.columns.captures(only, only.columns.front()))
+            names.push_back(each.name);
     }
+    if (names.empty()) return {};
+    reported.insert(reported.end(), names.begin(), names.end());
+    task.tables.note_change(*table.state);
+    task.note_doubt("the virtual columns of " + table.name.text() + " (" + base::join(names, ", ") +
+                    ") may be wrong in changes from another server; if that server has ever lacked "
+                    "them or binlog_row_image = FULL, correct that, and run `weir snapshot " +
+                    task.settings.component + " " + table.name.text() + "`");
     return {};
 }
 

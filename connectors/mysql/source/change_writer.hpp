@@ -1,7 +1,6 @@
 // change_writer: writes a committed transaction as events, over as many batches as it needs.
 #pragma once
 
-#include "base/text/numbers.hpp"
 #include "connectors/mysql/snapshot/backfill.hpp"
 #include "connectors/mysql/source/read_requests.hpp"
 #include "connectors/mysql/source/table_binder.hpp"
@@ -22,7 +21,7 @@ class change_writer {
         read_requests& requests;
         assembler& stream;
     };
-    explicit change_writer(const tools& with) : with_(with), ddl_(with.task, with.events) {}
+    explicit change_writer(const tools& with);
 
     // Continues the stream's committed transaction until it ends or the batch is full. If it fails
     // while is_open() is false, it has written nothing of the transaction.
@@ -41,7 +40,7 @@ class change_writer {
     void write_truncate(table_state& table);
     result<> take_event(const cdc::logged_message& logged);
     result<> adopt(bound_table& table);
-    result<> check_virtual_columns(bound_table& table);
+    result<> check_virtual_columns(bound_table& table, std::uint32_t server_id);
     void write_row();
     void follow_update();
     // Returns whether it has become a record.
@@ -49,8 +48,7 @@ class change_writer {
 
     tools with_;
     ddl_follower ddl_;
-    std::uint32_t own_server_id_ =
-        base::parse_number<std::uint32_t>(with_.task.facts.variable("server_id")).value_or(0);
+    std::optional<std::uint32_t> local_server_id_;  // none on Galera, whose nodes may share one
     bool is_open_ = false;
     bool has_records_ = false;
     cdc::transaction_context context_;
