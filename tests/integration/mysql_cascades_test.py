@@ -321,4 +321,15 @@ def a_view_that_takes_the_name_of_a_table_needs_no_grant(shop):
     assert not shop.source_problems()
 
 
+@scenario
+def a_trigger_may_switch_foreign_key_checks_on(shop):
+    shop.source(FAMILY + "create table audit(id int primary key)")
+    shop.source("""create trigger note before delete on parents for each row begin
+        set foreign_key_checks = 1; insert into audit values (old.id); end""")
+    shop.capture = {"on_cascade": "reread"}
+    shop.start_copy("children")
+    shop.source("set foreign_key_checks = 0; delete from parents where id = 1")
+    shop.expect("select id from shop.children order by id", 3, 4)
+
+
 main()

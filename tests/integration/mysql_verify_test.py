@@ -419,4 +419,21 @@ def cutover_keeps_the_direction_of_an_index(shop):
     assert '("n" DESC, "id");' in verb(shop, "cutover", 0)
 
 
+@full_scenario
+def cutover_notes_another_order_of_columns(shop):
+    shop.source(ITEMS)
+    shop.start_copy("items")
+    assert "another order" not in verb(shop, "cutover", 0)
+    shop.apply("items", "alter table items add m int after id; update items set m = 1")
+    assert "another order" in verb(shop, "cutover", 0)
+
+
+@full_scenario
+@only_on("mariadb")
+def cutover_takes_no_exponent_for_text(shop):
+    shop.source("create table t(id int primary key, s text default 1e3)")
+    shop.start_copy("t")
+    assert "column s lacks the source's default" in verb(shop, "cutover", 1)
+
+
 main()

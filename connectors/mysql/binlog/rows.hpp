@@ -16,9 +16,8 @@ struct rows_event {
     cdc::operation op = cdc::operation::create;
     std::uint64_t table_id = 0;
     bool ends_statement = false;
-    bool may_omit_cascades =
-        true;  // the server has checked foreign keys, but not logged their changes
-    bool has_all_columns = true;  // false unless binlog_row_image was FULL
+    bool may_omit_cascades = true;  // the server has not logged the changes of child rows
+    bool has_all_columns = true;    // false unless binlog_row_image was FULL
     bool has_json_changes = false;
     bool is_compressed = false;
     std::uint64_t column_count = 0;

@@ -102,6 +102,11 @@ std::optional<std::string> parse_default(const column_definition& column, std::s
     if (is_instant && base::lower(text).starts_with("current_timestamp"))
         return std::string(now_default);
     if (form == default_form::expression) return std::nullopt;
+    // The server converts a number such as 1e3 before it stores it as text.
+    const bool is_string = column.kind == column_kind::text || column.kind == column_kind::binary;
+    if (form == default_form::sql && is_string && !text.contains('\'') &&
+        text.find_first_of("eE") != text.npos)
+        return std::nullopt;
     auto value = form == default_form::sql ? constant_of(text) : std::string(text);
     if (!value) return std::nullopt;
     if (column.kind == column_kind::bit) {

@@ -140,7 +140,7 @@ void task_report::set_problem() {
             problem_.append(problem_.empty() ? "" : "; ").append(text);
     };
     if (!doubt.empty() && !task_.settings.accepts_differences)
-        add(doubt + ". To forget this, set on_difference = \"accept\"");
+        add(doubt + ". To forget this, set on_difference = \"accept\" for one start");
     if (!task_.facts.replica.fault.empty()) add(task_.facts.replica.fault);
     if (!task_.cascade_problem.empty() && !task_.settings.accepts_differences)
         add(task_.cascade_problem);
@@ -177,7 +177,7 @@ void task_report::set_problem() {
         problem_ += ". To repair this, run " +
                     (needs_reset ? "`weir reset " + source + "`"
                                  : "`weir snapshot " + source + differing + "`") +
-                    "; to forget it, set on_difference = \"accept\"";
+                    "; to forget it, set on_difference = \"accept\" for one start";
     task_.host.set_problem(problem_);
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "base/text/lists.hpp"
 #include "base/text/numbers.hpp"
@@ -100,6 +101,7 @@ class gap_finder {
         for (const auto& each : source["columns"].items())
             compare_column(each);
         list_extra_columns(source["columns"]);
+        compare_order(source["columns"]);
         for (const auto& each : source["indexes"].items())
             compare_index(each);
         for (const auto& each : source["foreign_keys"].items())
@@ -217,6 +219,22 @@ class gap_finder {
         for (const auto& each : copy_.columns) {
             if (!names.contains(each.name))
                 out_.push_back({remedy::optional, "column " + each.name + " is only in the copy"});
+        }
+    }
+
+    void compare_order(const tree& columns) {
+        auto last = copy_.columns.begin();
+        for (const auto& each : columns.items()) {
+            const auto found =
+                std::ranges::find(copy_.columns, names_.of_column(each["name"].string()),
+                                  &copy_definition::column::name);
+            if (found == copy_.columns.end()) continue;
+            if (found < std::exchange(last, found)) {
+                out_.push_back({remedy::optional,
+                                "the columns have another order than in the source, which affects "
+                                "SELECT * and an INSERT without column names"});
+                return;
+            }
         }
     }
 

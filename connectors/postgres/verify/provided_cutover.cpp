@@ -19,7 +19,8 @@ SELECT attname, format_type(atttypid, atttypmod) AS type, attnotnull,
     AND classid = 'pg_attrdef'::regclass JOIN pg_sequence ON seqrelid = refobjid
     WHERE adrelid = attrelid AND adnum = attnum LIMIT 1),
     CASE WHEN attidentity <> '' THEN pg_get_serial_sequence($1, attname) END) AS sequence
-FROM pg_attribute WHERE attrelid = to_regclass($1) AND attnum > 0 AND NOT attisdropped)";
+FROM pg_attribute WHERE attrelid = to_regclass($1) AND attnum > 0 AND NOT attisdropped
+ORDER BY attnum)";
 
 // Indexes, foreign keys and checks. An expression has no name, and a partial index no columns.
 constexpr auto copy_keys_query = R"(
