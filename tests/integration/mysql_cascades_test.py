@@ -329,7 +329,10 @@ def a_trigger_may_switch_foreign_key_checks_on(shop):
     shop.capture = {"on_cascade": "reread"}
     shop.start_copy("children")
     shop.source("set foreign_key_checks = 0; delete from parents where id = 1")
-    shop.expect("select id from shop.children order by id", 3, 4)
+    # MySQL 9.6 decides before the trigger runs, and so keeps the children.
+    assert len(shop.source("select id from children")) == (4 if logs_cascades(shop) else 2)
+    shop.settle()
+    shop.equal("children")
 
 
 main()

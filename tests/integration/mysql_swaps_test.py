@@ -1,6 +1,6 @@
 """Goal: a swap by gh-ost or pt-osc that drops rows leaves none of them in a copy.
 Method: run the statements of these tools, and compare the copy in Postgres with the server."""
-from mysql_pipeline import SWAP, main, only_on
+from mysql_pipeline import ITEMS, SWAP, main, only_on
 from sync_pair import scenario
 
 
@@ -156,6 +156,17 @@ def a_swap_that_adds_a_period_may_drop_rows(shop):
         insert into items values (1, '2020-01-02', '2020-01-01')""")
     shop.after_backlog("""create table _items_gho like items;
         alter table _items_gho add period for p(a, b);""" + SWAP, "items")
+
+
+@scenario
+def a_view_that_replaces_a_table_is_a_problem(shop):
+    shop.source(ITEMS + "create view first as select 1 as id")
+    shop.start_copy("items")
+    shop.source("rename table first to second")
+    shop.settle()
+    shop.source("rename table items to stock, second to items")
+    shop.reports("has replaced table shop.items")
+    assert "second" not in shop.source_problems()
 
 
 main()

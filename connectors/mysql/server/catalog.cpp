@@ -152,8 +152,9 @@ result<described_table> describe_table(session& server, const table_name& name) 
                      about_table(name));
     if (!table) return pass(table);
     described_table out;
-    if (table->empty() || table->front()[1] == "VIEW" || table->front()[1] == "SEQUENCE")
-        return out;
+    if (table->empty()) return out;
+    out.is_view = table->front()[1] == "VIEW" || table->front()[1] == "SEQUENCE";
+    if (out.is_view) return out;
     if (table->front()[1] == "SYSTEM VERSIONED")
         return std::unexpected(
             error{"table " + name.text() + " is system-versioned, which Weir cannot capture",

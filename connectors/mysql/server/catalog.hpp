@@ -21,6 +21,7 @@ result<std::vector<catalog_table>> list_tables(session& server);
 struct described_table {
     table_definition definition;
     bool is_innodb = true;
+    bool is_view = false;                    // or a sequence; it has no columns then
     std::vector<bool> is_descending = {};    // for each column of the key
     std::vector<std::string> prefixes = {};  // likewise: the indexed length; empty if it is all
     std::string ordered_index = {};  // the key's index, unless its order cannot be used for chunks

@@ -243,6 +243,10 @@ bool backfill::begin_chunk() {
     task.origin.file = with_.stream.cursor().file;
     task.origin.offset = with_.stream.cursor().offset;
     if (definition.columns.empty()) {
+        // The source has taken the renamed view for a table, and may have written a truncate event.
+        if (chunk_->is_view && !table.destinations.empty())
+            task.note_doubt("a view or sequence has replaced table " + table.name.text() +
+                            ", so its topic gets no more changes, and its copies may be empty");
         with_.events.remove(table, table.ddl.may_be_renamed ? "renamed" : "dropped");
     } else if (!is_open_) {
         with_.events.adopt(table, definition,

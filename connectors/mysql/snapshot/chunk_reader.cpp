@@ -116,6 +116,7 @@ result<> chunk_reader::run(const read_job& job) {
     if (!table) return pass(table);
     if (!job.reads_rows || table->definition.columns.empty()) {
         auto only = std::make_unique<chunk>();
+        only->is_view = table->is_view;
         only->definition = std::make_shared<table_definition>(std::move(table->definition));
         const auto high = read_binlog_end(*server_);
         if (!high) return pass(high);

@@ -34,6 +34,7 @@ struct chunk {
     arena memory = {};
     std::vector<std::string> last_key = {};
     row_flaws flaws = {};
+    bool is_view = false;  // see described_table
     bool ends_table = false;
     bool ends_snapshot = false;  // no later table of the snapshot has rows
     std::optional<error> failure = {};
