@@ -1,5 +1,7 @@
 """Goal: the source and `weir cutover` notice another server that takes writes while their own stays
 up. Method: write to a second host of `dsn`, or move a proxy to another server."""
+import json
+
 from cut_proxy import CutProxy
 from mysql_pipeline import GATE, ITEMS, main, numbers, only_on
 from mysql_server import execute, galera_pair
@@ -287,6 +289,60 @@ def a_virtual_column_on_galera_is_reported(shop):
     shop.start_copy("items")
     second.sql("set wsrep_sync_wait = 7, binlog_row_image = minimal; update shop.items set n = 5")
     shop.reports("the virtual columns of shop.items (v)")
+
+
+def fail_over_after_own_writes(shop, *statements):
+    """Runs the statements on the replica before the primary changes `items`."""
+    primary, replica = create_pair(shop)
+    shop.source("create table notes(id int primary key)")
+    shop.capture = {"dsn": primary.dsn(replica)}
+    shop.start_copy("items")
+    replica.catch_up(primary)
+    for each in statements:
+        replica.sql(("set gtid_domain_id = 9;" if replica.is_mariadb else "") + each)
+    shop.apply("items", "update items set n = 0; insert into items(id) values (4)")
+    shop.until(lambda: replica.sql("select 1 from shop.items where id = 4"), "the replica has it")
+    primary.kill()
+    replica.promote()
+    shop.use(replica)
+    shop.source("flush binary logs; insert into items(id) values (5)")
+    shop.settle()
+
+
+@scenario
+def a_late_transaction_of_the_replica_is_a_problem(shop):
+    fail_over_after_own_writes(shop, "insert into shop.notes values (1)",
+                               "update shop.items set n = 7", "flush local binary logs")
+    shop.reports("the topic of shop.items may have outdated rows")
+    assert "shop.notes" not in shop.source_problems()
+
+
+@scenario
+def a_late_transaction_on_another_table_is_no_problem(shop):
+    fail_over_after_own_writes(shop, "insert into shop.notes values (1)", "flush local binary logs")
+    shop.equal("items", "notes")
+    shop.until(lambda: not shop.source_problems(), "the source has no problem")
+
+
+@scenario
+@only_on("mariadb")
+def a_deleted_domain_can_leave_the_offset(shop):
+    shop.use_own_server()
+    shop.source("set gtid_domain_id = 5;" + ITEMS + "set gtid_domain_id = 0")
+    shop.start_copy("items")
+    shop.server.purge_binlogs()
+    shop.source("flush binary logs delete_domain_id = (5)")
+    shop.settle()
+    shop.restart()
+    shop.stops("the server lacks transactions")
+    shop.weir.ask("PUT", "/connectors/shop/stop")
+    shop.until(lambda: shop.weir.state("shop") == "STOPPED", "the stop")
+    body = json.loads(shop.weir.page("/connectors/shop/offsets"))
+    offset = body["offsets"][0]["offset"]
+    offset["gtids"] = offset["gtids"].split(",")[0]
+    shop.weir.ask("PATCH", "/connectors/shop/offsets", body)
+    shop.weir.ask("PUT", "/connectors/shop/resume")
+    shop.apply("items", "delete from items where id = 1")
 
 
 main()

@@ -76,6 +76,12 @@ struct event {
 // `bytes` has no checksum.
 std::optional<event> read_event(std::string_view bytes);
 
+// Whether the event has the GTID of the transaction that it begins.
+inline bool begins_transaction(event_type type) {
+    using enum event_type;
+    return type == gtid || type == tagged_gtid || type == domain_gtid;
+}
+
 struct gtid_event {
     gtid id;
     std::int64_t committed_us = 0;   // 0: not known

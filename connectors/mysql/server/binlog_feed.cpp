@@ -35,9 +35,7 @@ result<std::optional<gtid>> next_gtid(session& server) {
         if (!bytes) return pass(bytes);
         const auto next = read_event(*bytes);
         if (!next) return std::nullopt;
-        if (next->type != event_type::gtid && next->type != event_type::tagged_gtid &&
-            next->type != event_type::domain_gtid)
-            continue;
+        if (!begins_transaction(next->type)) continue;
         const auto read = read_gtid(*next);
         return read ? std::optional(read->id) : std::nullopt;
     }

@@ -96,4 +96,13 @@ result<const charset*> charset_catalog::by_collation(session& server, std::uint3
     return found;
 }
 
+result<std::string> charset_catalog::to_utf8(session& server, std::string text,
+                                             std::uint32_t collation) {
+    if (collation == 0 || base::ascii_size(text) == text.size()) return text;
+    const auto letters = by_collation(server, collation);
+    if (!letters) return pass(letters);
+    arena memory;
+    return std::string((*letters)->to_utf8(text, memory));
+}
+
 }  // namespace weir::connectors::mysql

@@ -14,6 +14,8 @@ class charset_catalog {
     // The results live as long as the catalog.
     result<const charset*> by_collation(session& server, std::uint32_t collation);
     result<const charset*> by_name(session& server, const std::string& name);
+    // Converts the text of a logged statement. The collation 0 stands for UTF-8.
+    result<std::string> to_utf8(session& server, std::string text, std::uint32_t collation);
 
   private:
     std::map<std::uint32_t, const charset*> collations_;

@@ -203,4 +203,12 @@ result<gtid_set> read_gtids_at(session& server, const std::string& file, std::ui
     return parsed_gtids(rows->front()[0]);
 }
 
+result<gtid_set> read_gtids_before(session& server, const std::string& file) {
+    if (server.is_mariadb()) return read_gtids_at(server, file, first_event_offset);
+    // The second event of each file lists them in its last column.
+    const auto rows = server.query("SHOW BINLOG EVENTS IN " + quoted_text(file) + " LIMIT 1, 1");
+    if (!rows) return pass(rows);
+    return gtid_set::parse(rows->empty() ? "" : rows->front().back()).value_or(gtid_set());
+}
+
 }  // namespace weir::connectors::mysql

@@ -75,5 +75,7 @@ result<gtid_set> read_executed_gtids(session& server);
 result<std::set<std::string>> read_prepared_xids(session& server);
 // The transactions before this place of a MariaDB's binlog.
 result<gtid_set> read_gtids_at(session& server, const std::string& file, std::uint64_t offset);
+// The transactions before this file of the binlog.
+result<gtid_set> read_gtids_before(session& server, const std::string& file);
 
 }  // namespace weir::connectors::mysql

@@ -2,9 +2,9 @@
 
 #include <random>
 
-#include "base/text/utf8.hpp"
 #include "base/time/clock.hpp"
 #include "connectors/mysql/source/findings.hpp"
+#include "connectors/mysql/source/late_changes.hpp"
 #include "connectors/mysql/source/resume.hpp"
 
 namespace weir::connectors::mysql {
@@ -37,12 +37,14 @@ stream_start start_of(const task_state& task) {
 }  // namespace
 
 result<std::unique_ptr<stream_run>> stream_run::open(const tools& with) {
-    const auto& task = with.task;
+    auto& task = with.task;
+    const auto start = start_of(task);
+    if (auto done = start.is_same_server ? result<>() : report_late_changes(task, with.log); !done)
+        return pass(done);
     auto server =
         session::open(task.settings.login, task.server->address(), binlog_feed::silence_max);
     if (!server) return pass(server);
     if (auto same = check_identity(**server, task.facts.identity()); !same) return pass(same);
-    const auto start = start_of(task);
     auto feed = binlog_feed::open(std::move(*server), {.from = start.from,
                                                        .by_gtid = start.by_gtid,
                                                        .server_id = reader_id(task.settings),
@@ -66,13 +68,10 @@ stream_run::stream_run(const tools& with, std::unique_ptr<binlog_feed> feed)
 assembler::callbacks stream_run::callbacks() {
     return {.find_table = [this](std::string_view body)
                 -> result<std::shared_ptr<const table_interest>> { return binder_.bind(body); },
-            .to_utf8 = [this](std::string text, std::uint32_t collation) -> result<std::string> {
-                if (collation == 0 || base::ascii_size(text) == text.size()) return text;
-                const auto letters = task_.charsets.by_collation(*task_.server, collation);
-                if (!letters) return pass(letters);
-                arena memory;
-                return std::string((*letters)->to_utf8(text, memory));
-            }};
+            .to_utf8 =
+                [this](std::string text, std::uint32_t collation) {
+                    return task_.charsets.to_utf8(*task_.server, std::move(text), collation);
+                }};
 }
 
 // If a reset binlog has the same name, the server waits in silence until it has grown as long.

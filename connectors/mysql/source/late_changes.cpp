@@ -1,0 +1,143 @@
+#include "connectors/mysql/source/late_changes.hpp"
+
+#include <algorithm>
+
+#include "base/text/unicode_case.hpp"
+#include "connectors/mysql/binlog/table_map.hpp"
+#include "connectors/mysql/server/binlog_feed.hpp"
+
+namespace weir::connectors::mysql {
+namespace {
+
+// A statement may spell a name in another case.
+std::string key_of(const table_name& name) {
+    return base::unicode_lower(name.text());
+}
+
+class order_scan {
+  public:
+    order_scan(task_state& task, cdc::transaction_log& log)
+        : task_(task), log_(log), delivered_(task.stored.reached->gtids) {}
+
+    result<> run() {
+        const auto first = find_first_undelivered();
+        if (!first) return pass(first);
+        return *first ? read_from(**first) : result<>();
+    }
+
+  private:
+    result<std::unique_ptr<session>> request(const binlog_point& from, bool by_gtid) const {
+        auto server =
+            session::open(task_.settings.login, task_.server->address(), binlog_feed::silence_max);
+        if (!server) return server;
+        auto done = check_identity(**server, task_.facts.identity());
+        if (done)
+            done = request_binlog(**server, {.from = from, .by_gtid = by_gtid, .waits = false});
+        if (!done) return pass(done);
+        return server;
+    }
+
+    assembler make_stream() {
+        const auto note_table =
+            [this](std::string_view body) -> result<std::shared_ptr<const table_interest>> {
+            if (const auto name = read_mapped_name(body)) written_.insert(key_of(*name));
+            return std::make_shared<const table_interest>();
+        };
+        const auto to_utf8 = [this](std::string text, std::uint32_t collation) {
+            return task_.charsets.to_utf8(*task_.server, std::move(text), collation);
+        };
+        return {{.is_mariadb = task_.facts.is_mariadb}, log_, {note_table, to_utf8}};
+    }
+
+    result<std::optional<binlog_point>> find_first_undelivered() {
+        const auto server = request({delivered_}, true);
+        if (!server) return pass(server);
+        auto stream = make_stream();
+        while (true) {
+            const auto bytes = (*server)->next_event();
+            if (!bytes) return pass(bytes);
+            const auto next = read_event(*bytes);
+            if (!next) return std::nullopt;
+            if (begins_transaction(next->type)) return place_of(*next, stream.cursor().file);
+            if (auto added = stream.add(*bytes); !added) return pass(added);
+        }
+    }
+
+    // An event has only 32 bits for its end, and may omit it.
+    binlog_point place_of(const event& first, const std::string& file) const {
+        const auto found = std::ranges::find(task_.facts.files, file, &binlog_file::name);
+        const bool is_exact =
+            first.end > first.size && found != task_.facts.files.end() && found->size <= UINT32_MAX;
+        return {{}, file, is_exact ? first.end - first.size : first_event_offset};
+    }
+
+    result<> read_from(const binlog_point& first) {
+        const auto server = request(first, false);
+        if (!server) return pass(server);
+        auto stream = make_stream();
+        for (auto file = first.file; stream.place() < task_.facts.end.place();) {
+            const auto bytes = (*server)->next_event();
+            if (!bytes) return pass(bytes);
+            if (bytes->empty()) break;
+            if (auto added = stream.add(*bytes); !added) return added;
+            if (const auto* committed = stream.committed()) {
+                follow(*committed);
+                stream.finish();
+            }
+            if (stream.cursor().file.empty() || stream.cursor().file == file) continue;
+            file = stream.cursor().file;
+            const auto before = read_gtids_before(*task_.server, file);
+            if (!before) return pass(before);
+            if (before->contains(delivered_)) break;
+        }
+        return {};
+    }
+
+    void follow(const transaction& committed) {
+        for (const auto& each : committed.ddl) {
+            for (const auto& name : each.tables)
+                written_.insert(key_of(name));
+            for (const auto& [former, name] : each.renames)
+                written_.insert({key_of(former), key_of(name)});
+        }
+        const bool is_delivered = delivered_.contains(committed.id);
+        for (const auto& each : std::exchange(written_, {})) {
+            if (!is_delivered)
+                undelivered_.try_emplace(each, committed.id);
+            else if (const auto earlier = undelivered_.find(each);
+                     earlier != undelivered_.end() && overtaken_.insert(each).second)
+                report(each, earlier->second);
+        }
+    }
+
+    void report(const std::string& key, const gtid& late) {
+        for (const auto& [name, table] : task_.tables.all()) {
+            if (!table.is_present || key_of(name) != key) continue;
+            task_.note_doubt("the topic of " + name.text() + " may have outdated rows, because " +
+                             task_.server->address().text() + " had the transaction " +
+                             late.text() +
+                             " before the failover, and the source delivers it after later ones; "
+                             "`weir verify` shows whether it does");
+        }
+    }
+
+    task_state& task_;
+    cdc::transaction_log& log_;
+    const gtid_set& delivered_;
+    // These have the tables' key_of().
+    std::set<std::string> written_;            // by the current transaction
+    std::map<std::string, gtid> undelivered_;  // with the first such transaction
+    std::set<std::string> overtaken_;
+};
+
+}  // namespace
+
+result<> report_late_changes(task_state& task, cdc::transaction_log& log) {
+    const auto done = order_scan(task, log).run();
+    // The stream meets a gap or a damaged event too, and reports it.
+    const bool can_retry = !done && done.error().kind == error_kind::temporary &&
+                           done.error().code != server_code::binlog_unreadable;
+    return can_retry ? done : result<>();
+}
+
+}  // namespace weir::connectors::mysql

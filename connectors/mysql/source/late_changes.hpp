@@ -1,0 +1,14 @@
+// late_changes: after a failover, finds the transactions that the stream will deliver too late,
+// such as those that were written directly on the replica. Blocks.
+#pragma once
+
+#include "connectors/mysql/binlog/assembler.hpp"
+#include "connectors/mysql/source/task_state.hpp"
+
+namespace weir::connectors::mysql {
+
+// Reports each captured table that the server has changed first by a transaction that is not
+// delivered, and then by one that is. `log` must be unused meanwhile.
+result<> report_late_changes(task_state& task, cdc::transaction_log& log);
+
+}  // namespace weir::connectors::mysql
