@@ -453,4 +453,13 @@ def a_column_that_flat_also_writes_is_a_problem(shop):
     shop.until(lambda: not shop.source_problems(), "the problem has ended")
 
 
+@scenario
+def a_created_table_finds_the_earlier_rows_of_its_copy(shop):
+    shop.start_copy()
+    shop.settle()
+    shop.target("create table shop.late(id int primary key); insert into shop.late values (5)")
+    shop.source("create table late(id int primary key); insert into late values (1)")
+    problem(shop, "copy", "had rows before its first load")
+
+
 main()

@@ -61,6 +61,9 @@ void table_events::follow_change(table_state& table, const table_definition& nex
 void table_events::adopt(table_state& table, const table_definition& definition,
                          bool begins_snapshot) {
     if (table.relation && table.definition == definition) return;
+    // Like the snapshot of an empty table, so that a sink notices the rows that its copy had
+    // before.
+    begins_snapshot |= table.ddl.is_created;
     // follow_change() compares only the values of the table's own key.
     const bool has_other_values = table.definition && has_chosen_key(describe(table)) &&
                                   !keeps_columns(table, key_of(table), definition);

@@ -34,6 +34,7 @@ struct pending_read {
 // What DDL has done to a table since its stored definition.
 struct ddl_marks {
     bool is_altered = false;       // any statement has named it
+    bool is_created = false;       // it has begun empty, by a statement in the stream
     bool is_swapped = false;       // the table of an online schema change has replaced it
     bool is_key_modified = false;  // a statement has modified a key column
     bool may_be_renamed = false;   // a RENAME has named it or a temporary table of its name
