@@ -3,7 +3,7 @@ up. Method: write to a second host of `dsn`, or move a proxy to another server."
 import json
 
 from cut_proxy import CutProxy
-from mysql_pipeline import GATE, ITEMS, main, numbers, only_on
+from mysql_pipeline import FAMILY, GATE, ITEMS, main, numbers, only_on
 from mysql_server import execute, galera_pair
 from pipeline_process import weir
 from postgres_capture import component
@@ -291,16 +291,16 @@ def a_virtual_column_on_galera_is_reported(shop):
     shop.reports("the virtual columns of shop.items (v)")
 
 
-def fail_over_after_own_writes(shop, *statements):
-    """Runs the statements on the replica before the primary changes `items`."""
+def fail_over_after_own_writes(shop, *statements, later="update items set n = 0"):
+    """Runs the statements on the replica before the primary runs `later`."""
     primary, replica = create_pair(shop)
-    shop.source("create table notes(id int primary key)")
-    shop.capture = {"dsn": primary.dsn(replica)}
+    shop.source(FAMILY + "create table notes(id int primary key)")
+    shop.capture = {**shop.capture, "dsn": primary.dsn(replica), "on_cascade": "reread"}
     shop.start_copy("items")
     replica.catch_up(primary)
     for each in statements:
         replica.sql(("set gtid_domain_id = 9;" if replica.is_mariadb else "") + each)
-    shop.apply("items", "update items set n = 0; insert into items(id) values (4)")
+    shop.apply("items", later + "; insert into items(id) values (4)")
     shop.until(lambda: replica.sql("select 1 from shop.items where id = 4"), "the replica has it")
     primary.kill()
     replica.promote()
@@ -311,6 +311,7 @@ def fail_over_after_own_writes(shop, *statements):
 
 @scenario
 def a_late_transaction_of_the_replica_is_a_problem(shop):
+    shop.capture = {"on_difference": "accept"}  # It ends only earlier problems.
     fail_over_after_own_writes(shop, "insert into shop.notes values (1)",
                                "update shop.items set n = 7", "flush local binary logs")
     shop.reports("the topic of shop.items may have outdated rows")
@@ -318,8 +319,17 @@ def a_late_transaction_of_the_replica_is_a_problem(shop):
 
 
 @scenario
+def a_late_transaction_is_followed_through_renames_and_keys(shop):
+    fail_over_after_own_writes(
+        shop, "insert into shop.notes values (1)", "insert into shop.children values (9, 1)",
+        later="rename table notes to memos; delete from parents where id = 1")
+    shop.reports("the topic of shop.memos may have", "the topic of shop.children may have")
+
+
+@scenario
 def a_late_transaction_on_another_table_is_no_problem(shop):
-    fail_over_after_own_writes(shop, "insert into shop.notes values (1)", "flush local binary logs")
+    fail_over_after_own_writes(shop, "insert into shop.notes values (1)",
+                               "create index k on shop.items(n)", "flush local binary logs")
     shop.equal("items", "notes")
     shop.until(lambda: not shop.source_problems(), "the source has no problem")
 

@@ -14,6 +14,13 @@ std::string key_of(const table_name& name) {
     return base::unicode_lower(name.text());
 }
 
+// As CREATE INDEX and OPTIMIZE TABLE do.
+bool keeps_rows(const statement& parsed) {
+    return (parsed.is == verb::alter || parsed.is == verb::rebuild) &&
+           parsed.effect == row_effect::none && parsed.renames.empty() &&
+           parsed.added_columns.empty() && parsed.dropped_columns.empty();
+}
+
 class order_scan {
   public:
     order_scan(task_state& task, cdc::transaction_log& log)
@@ -22,7 +29,15 @@ class order_scan {
     result<> run() {
         const auto first = find_first_undelivered();
         if (!first) return pass(first);
-        return *first ? read_from(**first) : result<>();
+        if (!*first) return {};
+        for (const auto& [name, table] : task_.tables.all()) {
+            if (!table.foreign_keys.empty()) children_.insert(key_of(name));
+        }
+        task_.host.info("checking the order of transactions on " + task_.server->address().text() +
+                        ", from " + (*first)->text());
+        auto done = read_from(**first);
+        report();
+        return done;
     }
 
   private:
@@ -94,28 +109,33 @@ class order_scan {
     }
 
     void follow(const transaction& committed) {
+        const bool is_delivered = delivered_.contains(committed.id);
         for (const auto& each : committed.ddl) {
+            if (keeps_rows(each)) continue;
             for (const auto& name : each.tables)
                 written_.insert(key_of(name));
-            for (const auto& [former, name] : each.renames)
+            for (const auto& [former, name] : each.renames) {
                 written_.insert({key_of(former), key_of(name)});
+                if (const auto late = undelivered_.find(key_of(former)); late != undelivered_.end())
+                    undelivered_.try_emplace(key_of(name), late->second);
+            }
         }
-        const bool is_delivered = delivered_.contains(committed.id);
-        for (const auto& each : std::exchange(written_, {})) {
-            if (!is_delivered)
-                undelivered_.try_emplace(each, committed.id);
-            else if (const auto earlier = undelivered_.find(each);
-                     earlier != undelivered_.end() && overtaken_.insert(each).second)
-                report(each, earlier->second);
+        const auto written = std::exchange(written_, {});
+        if (is_delivered && !written.empty()) overtaken_.merge(cascaded_);
+        for (const auto& each : written) {
+            if (is_delivered && undelivered_.contains(each)) overtaken_.insert(each);
+            if (!is_delivered && undelivered_.try_emplace(each, committed.id).second &&
+                children_.contains(each))
+                cascaded_.insert(each);
         }
     }
 
-    void report(const std::string& key, const gtid& late) {
+    void report() {
         for (const auto& [name, table] : task_.tables.all()) {
-            if (!table.is_present || key_of(name) != key) continue;
+            if (!table.is_present || !overtaken_.contains(key_of(name))) continue;
             task_.note_doubt("the topic of " + name.text() + " may have outdated rows, because " +
                              task_.server->address().text() + " had the transaction " +
-                             late.text() +
+                             undelivered_.at(key_of(name)).text() +
                              " before the failover, and the source delivers it after later ones; "
                              "`weir verify` shows whether it does");
         }
@@ -127,7 +147,9 @@ class order_scan {
     // These have the tables' key_of().
     std::set<std::string> written_;            // by the current transaction
     std::map<std::string, gtid> undelivered_;  // with the first such transaction
-    std::set<std::string> overtaken_;
+    std::set<std::string> overtaken_;          // a delivered one has followed
+    std::set<std::string> children_;           // any transaction may change them by a cascade
+    std::set<std::string> cascaded_;           // those among the undelivered
 };
 
 }  // namespace

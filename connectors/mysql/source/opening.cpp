@@ -119,6 +119,7 @@ result<> opening::connect(const std::optional<error>& gap) {
 result<> opening::note_server_change() {
     const auto& stored = task_.stored;
     has_other_server_ = !stored.server.empty() && stored.server != task_.facts.identity();
+    task_.has_moved |= has_other_server_;
     may_have_restarted_ = has_other_server_;
     // Each start of the server begins a new binlog file.
     if (!stored.reached || has_other_server_ || stored.reached->file == task_.facts.end.file ||
@@ -300,7 +301,8 @@ result<> opening::pass_gap(gap_extent extent, const std::string& reason) {
 // For a table that the source has delivered before this start.
 void opening::follow_earlier_start(table_state& table) {
     const auto& settings = task_.settings;
-    if (settings.accepts_differences && (!table.difference.empty() || table.has_skipped_rows)) {
+    if (is_first_ && settings.accepts_differences &&
+        (!table.difference.empty() || table.has_skipped_rows)) {
         table.difference.clear();
         table.has_extra_rows = table.has_skipped_rows = false;
         task_.tables.note_status(table);
@@ -371,7 +373,7 @@ void opening::survey() {
         table.has_changes = false;
     }
     events_.follow_left_topics();
-    if (settings.accepts_differences) {
+    if (settings.accepts_differences && is_first_) {
         stored.doubt.clear();
         stored.has_unchecked_rules = false;
     }

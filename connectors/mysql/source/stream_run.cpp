@@ -39,8 +39,9 @@ stream_start start_of(const task_state& task) {
 result<std::unique_ptr<stream_run>> stream_run::open(const tools& with) {
     auto& task = with.task;
     const auto start = start_of(task);
-    if (auto done = start.is_same_server ? result<>() : report_late_changes(task, with.log); !done)
+    if (auto done = task.has_moved ? report_late_changes(task, with.log) : result<>(); !done)
         return pass(done);
+    task.has_moved = false;
     auto server =
         session::open(task.settings.login, task.server->address(), binlog_feed::silence_max);
     if (!server) return pass(server);

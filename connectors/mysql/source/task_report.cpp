@@ -139,7 +139,7 @@ void task_report::set_problem() {
         if (++count <= problems_shown_max)
             problem_.append(problem_.empty() ? "" : "; ").append(text);
     };
-    if (!doubt.empty() && !task_.settings.accepts_differences)
+    if (!doubt.empty())
         add(doubt + ". To forget this, set on_difference = \"accept\" for one start");
     if (!task_.facts.replica.fault.empty()) add(task_.facts.replica.fault);
     if (!task_.cascade_problem.empty() && !task_.settings.accepts_differences)

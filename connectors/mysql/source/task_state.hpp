@@ -42,6 +42,7 @@ struct task_state {
 
     event_origin origin = {};
     std::unique_ptr<cdc::event_writer> writer = {};
+    bool has_moved = false;  // to another server, whose order of transactions is not checked yet
     std::int64_t now_us = 0;
     std::size_t batch_bytes_max = 0;
     task_counts counts = {};
