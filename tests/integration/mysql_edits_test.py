@@ -1,6 +1,6 @@
 """Goal: the options that choose tables, rows and keys, and their edits, leave a right copy or a
 problem. Method: compare the copy in Postgres with the server, and read /health."""
-from mysql_pipeline import ITEMS, main, only_on
+from mysql_pipeline import GATE, ITEMS, main, numbers, only_on
 from postgres_capture import component
 from sync_edits import problem, reset
 from sync_pair import EVOLVING, scenario
@@ -459,6 +459,45 @@ def a_created_table_finds_the_earlier_rows_of_its_copy(shop):
     shop.settle()
     shop.target("create table shop.late(id int primary key); insert into shop.late values (5)")
     shop.source("create table late(id int primary key); insert into late values (1)")
+    problem(shop, "copy", "had rows before its first load")
+
+
+def change_before_the_load(shop, schema, sink, **capture):
+    """The copy of `items` has a row 5, and gets a change while `big` is being read."""
+    shop.source(ITEMS + f"""create table big(id int primary key);
+        insert into big select g from {numbers(500)}; do get_lock('gate', 0)""")
+    shop.target(f"""create schema if not exists shop;
+        create table {schema}.items(id int primary key, n int, s text);
+        insert into {schema}.items values (5)""")
+    shop.capture = {"snapshot.chunk_rows": 100, "snapshot.filter": {"shop.big": GATE}, **capture}
+    shop.more = shop.sink("copy", sink)
+    shop.run()
+    shop.await_events("big", 100)
+    shop.source("update items set n = 7 where id = 1")
+    shop.expect(f"select n from {schema}.items where id = 1", 7)
+    shop.source("do release_lock('gate')")
+
+
+@scenario
+def a_change_before_the_load_leaves_no_earlier_rows(shop):
+    change_before_the_load(shop, "shop", {"schema.evolution": "mirror"})
+    shop.equal("items")
+
+
+@scenario
+def a_change_before_the_load_hides_no_earlier_rows(shop):
+    change_before_the_load(shop, "public", {"schema.evolution": "basic"}, format="debezium")
+    problem(shop, "copy", "public.items had rows before its first load")
+
+
+@scenario
+def a_table_from_the_backlog_finds_earlier_rows(shop):
+    shop.start_copy()
+    shop.settle()
+    shop.weir.stop()
+    shop.target("create table shop.late(id int primary key); insert into shop.late values (5)")
+    shop.source("create table if not exists late(id int primary key)")
+    shop.run()
     problem(shop, "copy", "had rows before its first load")
 
 

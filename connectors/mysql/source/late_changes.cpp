@@ -18,7 +18,8 @@ std::string key_of(const table_name& name) {
 bool keeps_rows(const statement& parsed) {
     return (parsed.is == verb::alter || parsed.is == verb::rebuild) &&
            parsed.effect == row_effect::none && parsed.renames.empty() &&
-           parsed.added_columns.empty() && parsed.dropped_columns.empty();
+           parsed.added_columns.empty() && parsed.dropped_columns.empty() &&
+           parsed.dropped_constraints.empty();
 }
 
 class order_scan {

@@ -91,6 +91,10 @@ result<> check_backlog_rules(const task_state& task) {
 }  // namespace
 
 result<> opening::connect(const std::optional<error>& gap) {
+    if (task_.settings.accepts_differences && !std::exchange(has_accepted_, true)) {
+        task_.stored.doubt.clear();
+        task_.stored.has_unchecked_rules = false;
+    }
     auto server = open_server(task_.settings.login);
     if (!server) return pass(server);
     task_.server = std::move(*server);
@@ -373,10 +377,6 @@ void opening::survey() {
         table.has_changes = false;
     }
     events_.follow_left_topics();
-    if (settings.accepts_differences && is_first_) {
-        stored.doubt.clear();
-        stored.has_unchecked_rules = false;
-    }
     stored.has_surveyed = true;
     stored.replaces_rows = is_first_ = starts_over_ = false;
     lost_changes_.clear();

@@ -140,7 +140,9 @@ void task_report::set_problem() {
             problem_.append(problem_.empty() ? "" : "; ").append(text);
     };
     if (!doubt.empty())
-        add(doubt + ". To forget this, set on_difference = \"accept\" for one start");
+        add(doubt + (task_.settings.accepts_differences
+                         ? ". The next start forgets this, because on_difference is \"accept\""
+                         : ". To forget this, set on_difference = \"accept\" for one start"));
     if (!task_.facts.replica.fault.empty()) add(task_.facts.replica.fault);
     if (!task_.cascade_problem.empty() && !task_.settings.accepts_differences)
         add(task_.cascade_problem);

@@ -351,7 +351,7 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
         // A takeover has assumed records for each table of the catalog, which is ahead.
         if (table.is_present && !table.definition && !parsed.may_replace) table.has_records = false;
         events_.renew(table, read_kind::definition);
-        table.ddl.is_created = !table.has_records;
+        table.ddl.is_created = true;
         // The server has not restarted since it began this file.
         if (task_.origin.file == task_.facts.end.file) std::erase(task_.stored.emptied, name);
         if (model == nullptr) note_kept_rules(table);

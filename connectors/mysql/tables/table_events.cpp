@@ -61,9 +61,11 @@ void table_events::follow_change(table_state& table, const table_definition& nex
 void table_events::adopt(table_state& table, const table_definition& definition,
                          bool begins_snapshot) {
     if (table.relation && table.definition == definition) return;
-    // Like the snapshot of an empty table, so that a sink notices the rows that its copy had
-    // before.
-    begins_snapshot |= table.ddl.is_created;
+    // A change may come before the first row of the load, and the table may be empty. A sink must
+    // still notice the rows that its copy had before.
+    begins_snapshot |=
+        !table.has_records && table.definition_count == 0 &&
+        (table.ddl.is_created || std::ranges::any_of(table.reads, &pending_read::is_required));
     // follow_change() compares only the values of the table's own key.
     const bool has_other_values = table.definition && has_chosen_key(describe(table)) &&
                                   !keeps_columns(table, key_of(table), definition);

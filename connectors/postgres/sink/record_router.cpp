@@ -138,6 +138,9 @@ database_result<void> record_router::add_event(const weir_record& record, std::s
         topic.truncate = {*feed, record.partition, record.offset, std::chrono::steady_clock::now()};
         return clearing_.truncate(input.feed, record);
     }
+    if (op != 'r' && input.feed.noted->may_begin_load && is_from_mysql(record)) {
+        if (auto begun = clearing_.begin_changes(input.feed); !begun) return begun;
+    }
     if (op != 'd') return add_row(input, nullptr);
     if (!has_header(record, "__debezium.newkey") || options_.inserts == insert_mode::insert)
         return add_delete(input);
