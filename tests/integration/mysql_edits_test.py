@@ -486,7 +486,8 @@ def a_change_before_the_load_leaves_no_earlier_rows(shop):
 
 @scenario
 def a_change_before_the_load_hides_no_earlier_rows(shop):
-    change_before_the_load(shop, "public", {"schema.evolution": "basic"}, format="debezium")
+    change_before_the_load(shop, "public", {"schema.evolution": "basic"}, format="debezium",
+                           delivery="at_least_once")
     problem(shop, "copy", "public.items had rows before its first load")
 
 

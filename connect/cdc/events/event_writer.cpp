@@ -111,6 +111,8 @@ class event_writer::state {
                                  : write_row(change);
         if (place.delivered != earlier_delivery::none) return resume(first);
         if (place.is_partial && records_.size() > first) mark(connect::data::partial_load_header);
+        if (place.precedes_load && records_.size() > first)
+            mark(connect::data::early_change_header);
         if (place.begins_keyless_load && records_.size() > first)
             mark(connect::data::keyless_load_header);
         if (!place.excluded.empty() && records_.size() > first)

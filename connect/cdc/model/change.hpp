@@ -77,6 +77,7 @@ struct change_place {
     snapshot_marker snapshot = snapshot_marker::no;
     std::int64_t now_us = 0;           // when it was processed: the envelope's ts_*
     bool is_partial = false;           // the row is of a back-fill with a condition
+    bool precedes_load = false;        // see data::early_change_header
     bool begins_keyless_load = false;  // see data::keyless_load_header
     std::string_view excluded = {};    // the value of the row's excluded_header; empty: none
     std::string_view redefined = {};   // see data::redefined_header

@@ -336,6 +336,8 @@ void change_writer::write_row() {
     with_.events.before_row(table, rows_.after());
     if (rows_.flaws().is_any()) with_.events.note_flaws(table, rows_.flaws());
     if (!std::exchange(table.has_changes, true)) with_.task.tables.note_change(table);
+    place_.precedes_load = table.awaits_first_load() &&
+                           with_.task.settings.events.format == cdc::event_format::debezium;
     const bool is_written = write_change(
         {.op = event_.op,
          .of = table_->relation.get(),

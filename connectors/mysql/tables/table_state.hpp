@@ -108,6 +108,10 @@ struct table_state {
     int unexplained_changes = 0;
     std::int64_t rows_estimate = 0;
 
+    bool awaits_first_load() const {
+        return !reads.empty() && reads.front().after.empty() &&
+               (reads.front().kind == read_kind::initial || reads.front().added_at);
+    }
     // An absent table is stored while it has records, column rules or cascading keys.
     bool is_needed() const {
         return is_present || has_records || definition_count > 0 || !hidden_columns.empty() ||

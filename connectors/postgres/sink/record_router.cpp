@@ -127,6 +127,9 @@ database_result<void> record_router::add_event(const weir_record& record, std::s
         if (noted) noted = clearing_.begin_load(input.feed);
         if (!noted) return noted;
     }
+    if (input.feed.noted->may_begin_load && has_header(record, data::early_change_header)) {
+        if (auto begun = clearing_.begin_load(input.feed); !begun) return begun;
+    }
     if (op == 's') {
         auto defined = schema_.define(input.feed, record);
         if (defined && is_from_mysql(record)) report_merged_sources(tables_, input.feed);
@@ -137,9 +140,6 @@ database_result<void> record_router::add_event(const weir_record& record, std::s
         if (auto done = finish_truncate(topic); !done) return done;
         topic.truncate = {*feed, record.partition, record.offset, std::chrono::steady_clock::now()};
         return clearing_.truncate(input.feed, record);
-    }
-    if (op != 'r' && input.feed.noted->may_begin_load && is_from_mysql(record)) {
-        if (auto begun = clearing_.begin_changes(input.feed); !begun) return begun;
     }
     if (op != 'd') return add_row(input, nullptr);
     if (!has_header(record, "__debezium.newkey") || options_.inserts == insert_mode::insert)

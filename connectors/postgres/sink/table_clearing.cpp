@@ -7,42 +7,22 @@
 
 namespace weir::connectors::postgres {
 
-database_result<bool> table_clearing::has_earlier_rows(table_feed& feed) {
+database_result<void> table_clearing::begin_load(table_feed& feed) {
     auto& table = *feed.table;
     auto& noted = *feed.noted;
-    if (!noted.is_copy || !table.writer) return false;
+    if (!std::exchange(noted.may_begin_load, false) || !noted.is_copy || !table.writer) return {};
     const auto& stored = table.writer->table();
     if (!options_.deletes || options_.inserts == insert_mode::update || tables_.is_shared(feed) ||
         !stored.is_table || !stored.missing_grants.empty() || !stored.uses_schema)
-        return false;
+        return {};
     const auto is_empty = tables_.has_no_rows(table);
     if (!is_empty) return std::unexpected(is_empty.error());
-    if (*is_empty) return false;
+    if (*is_empty) return {};
     const auto others = database_.has_notes()
                             ? read_other_writers(database_.session(), options_, noted.stored)
                             : writer_times();
     if (!others) return std::unexpected(others.error());
-    return others->empty();
-}
-
-database_result<void> table_clearing::begin_changes(table_feed& feed) {
-    if (std::exchange(feed.noted->has_had_change, true)) return {};
-    const auto is_filled = has_earlier_rows(feed);
-    if (!is_filled) return std::unexpected(is_filled.error());
-    if (*is_filled && !feed.table->writer->table().unique_indexes.empty())
-        tables_.notes().note_early_change(*feed.noted);
-    return {};
-}
-
-database_result<void> table_clearing::begin_load(table_feed& feed) {
-    auto& table = *feed.table;
-    auto& noted = *feed.noted;
-    if (tables_.notes().take_early_change(noted)) return tables_.notes().note_filled(noted);
-    if (!std::exchange(noted.may_begin_load, false)) return {};
-    const auto is_filled = has_earlier_rows(feed);
-    if (!is_filled) return std::unexpected(is_filled.error());
-    if (!*is_filled) return {};
-    const auto& stored = table.writer->table();
+    if (!others->empty()) return {};
     if (options_.mirrors()) {
         host_.warn("table " + table.name.text() + " has rows before its first load; deleting them");
         tables_.notes().start_anew(noted);

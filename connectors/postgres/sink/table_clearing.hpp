@@ -12,16 +12,11 @@ class table_clearing {
                    sdk::host host)
         : database_(database), tables_(tables), options_(options), host_(host) {}
 
-    // Before a change that may precede the first load, as those of MySQL do.
-    database_result<void> begin_changes(table_feed& feed);
-    // Before a row of a load that has no condition.
+    // Before a row of a load that has no condition, or a change that precedes the first load.
     database_result<void> begin_load(table_feed& feed);
     database_result<void> truncate(table_feed& feed, const weir_record& record);
 
   private:
-    // Whether the table has rows that no running writer accounts for.
-    database_result<bool> has_earlier_rows(table_feed& feed);
-
     target_database& database_;
     table_set& tables_;
     const sink_options& options_;

@@ -691,10 +691,6 @@ database_result<void> table_notes::update(noted_table& table, bool has_deleted) 
 }
 
 database_result<void> table_notes::store(const topic_loads& loads) {
-    for (auto* each : std::exchange(early_changes_, {})) {
-        if (!lists_feed(loads.loading, each->stored)) continue;
-        if (auto noted = note_filled(*each); !noted) return noted;
-    }
     for (const auto& name : std::set(flawed_)) {
         auto& table = tables_[name];
         const auto& topic = table.stored.topic;

@@ -24,11 +24,10 @@ struct noted_table {
     stored_table stored;  // its definition is the note as it was last stored
     table_note note;
     bool is_copy = false;
-    bool has_left = false;        // the sink no longer reads its topic
-    bool began_empty = false;     // in this task, so the table has only rows of the topic
-    bool has_had_change = false;  // see table_clearing::begin_changes()
-    bool began_filled = false;    // it had rows before the feed was known to be a copy
-    bool has_new_flaw = false;    // since the last cut
+    bool has_left = false;      // the sink no longer reads its topic
+    bool began_empty = false;   // in this task, so the table has only rows of the topic
+    bool began_filled = false;  // it had rows before the feed was known to be a copy
+    bool has_new_flaw = false;  // since the last cut
     bool has_checked_writers = false;
     std::int64_t scan_at_ms = 0;         // for former rows
     bool has_looked_for_stream = false;  // see table_notes::note_appended_view()
@@ -102,10 +101,6 @@ class table_notes {
     // A row without its event has data::redefined_header.
     void note_redefined(noted_table& table, const table_outline& outline, std::string_view names,
                         std::int64_t record_ms);
-    // This transaction writes the first change to such a table. If a load is running at its commit,
-    // or begins before that, note_filled() applies.
-    void note_early_change(noted_table& table) { early_changes_.insert(&table); }
-    bool take_early_change(noted_table& table) { return early_changes_.erase(&table) > 0; }
     // The first load begins in a table that has rows, and no other writer.
     database_result<void> note_filled(noted_table& table);
     // The topics whose tables may have such rows.
@@ -155,7 +150,6 @@ class table_notes {
     std::string obstacle_;
     topic_loads loads_;
     bool began_earlier_ = true;
-    std::set<noted_table*> early_changes_;
     bool has_begun_topic_ = false;  // in this task
     bool knows_loads_ = false;      // from the first cut on
     key checked_;                   // last, by check_some()
