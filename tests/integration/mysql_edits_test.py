@@ -462,7 +462,7 @@ def a_created_table_finds_the_earlier_rows_of_its_copy(shop):
     problem(shop, "copy", "had rows before its first load")
 
 
-def change_before_the_load(shop, schema, sink, **capture):
+def change_before_the_load(shop, schema, sink, first="", **capture):
     """The copy of `items` has a row 5, and gets a change while `big` is being read."""
     shop.source(ITEMS + f"""create table big(id int primary key);
         insert into big select g from {numbers(500)}; do get_lock('gate', 0)""")
@@ -473,7 +473,7 @@ def change_before_the_load(shop, schema, sink, **capture):
     shop.more = shop.sink("copy", sink)
     shop.run()
     shop.await_events("big", 100)
-    shop.source("update items set n = 7 where id = 1")
+    shop.source(first + "update items set n = 7 where id = 1")
     shop.expect(f"select n from {schema}.items where id = 1", 7)
     shop.source("do release_lock('gate')")
 
@@ -488,6 +488,20 @@ def a_change_before_the_load_leaves_no_earlier_rows(shop):
 def a_change_before_the_load_hides_no_earlier_rows(shop):
     change_before_the_load(shop, "public", {"schema.evolution": "basic"}, format="debezium",
                            delivery="at_least_once")
+    problem(shop, "copy", "public.items had rows before its first load")
+
+
+@scenario
+def a_delete_before_the_load_hides_no_earlier_rows(shop):
+    change_before_the_load(shop, "public", EVOLVING, "delete from items where id = 2;",
+                           format="debezium")
+    problem(shop, "copy", "public.items had rows before its first load")
+
+
+@scenario
+def a_new_key_before_the_load_hides_no_earlier_rows(shop):
+    change_before_the_load(shop, "public", EVOLVING, "update items set id = 9 where id = 2;",
+                           format="debezium")
     problem(shop, "copy", "public.items had rows before its first load")
 
 

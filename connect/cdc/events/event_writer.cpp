@@ -111,8 +111,9 @@ class event_writer::state {
                                  : write_row(change);
         if (place.delivered != earlier_delivery::none) return resume(first);
         if (place.is_partial && records_.size() > first) mark(connect::data::partial_load_header);
+        // A tombstone or the insert of a key change may follow the first record.
         if (place.precedes_load && records_.size() > first)
-            mark(connect::data::early_change_header);
+            mark(records_[first], connect::data::early_change_header, table_->topic());
         if (place.begins_keyless_load && records_.size() > first)
             mark(connect::data::keyless_load_header);
         if (!place.excluded.empty() && records_.size() > first)
@@ -498,8 +499,9 @@ class event_writer::state {
     // Adds a header to the last record.
     void mark(std::string_view name) { mark(name, table_->topic()); }
 
-    void mark(std::string_view name, std::string_view value) {
-        auto& record = records_.back();
+    void mark(std::string_view name, std::string_view value) { mark(records_.back(), name, value); }
+
+    void mark(weir_record& record, std::string_view name, std::string_view value) {
         const auto headers = memory_.take_array<weir_header>(record.header_count + 1);
         std::copy_n(record.headers, record.header_count, headers.begin());
         headers.back() = {sdk::text(name), fixed_.text_value(value)};
