@@ -19,7 +19,8 @@ inline constexpr std::string_view any_topic = "*";
 inline constexpr std::string_view partial_load_header = "__weir.partial";
 // On the first row of a back-fill of a table without a key, if no truncate event precedes it.
 inline constexpr std::string_view keyless_load_header = "__weir.keyless";
-// On a change that precedes the first load of its table, unless a definition has begun that load.
+// On a change that precedes the first load of its table, or begins a table that needs none. Only in
+// formats without definitions.
 inline constexpr std::string_view early_change_header = "__weir.early";
 // On the first row of each chunk of a back-fill that the source has begun itself. Its value lists
 // the table's columns that records lack, one per line.

@@ -516,4 +516,17 @@ def a_table_from_the_backlog_finds_earlier_rows(shop):
     problem(shop, "copy", "had rows before its first load")
 
 
+@scenario
+def a_table_that_begins_with_a_change_finds_earlier_rows(shop):
+    shop.source("create table stage(id int primary key); insert into stage values (1)")
+    shop.target("""create table public.late(id int primary key); insert into public.late values (5);
+        create table public.moved as table public.late; alter table moved add primary key(id)""")
+    shop.capture = {"format": "debezium", "tables": ["shop.*", "!shop.stage"]}
+    shop.start_copy()
+    shop.source("rename table stage to moved; insert into moved values (2)")
+    problem(shop, "copy", "public.moved had rows before its first load")
+    shop.source("create table late(id int primary key); insert into late values (1)")
+    problem(shop, "copy", "public.late had rows before its first load")
+
+
 main()

@@ -333,11 +333,12 @@ void change_writer::write_row() {
         with_.reads.note_change(table, author_, rows_.before(), rows_.after());
     };
     if (with_.reads.skips_changes(table, author_)) return note();
+    // skipped.operations may leave out the first change, so the later ones are marked too.
+    place_.precedes_load = (!table.has_records || table.awaits_first_load()) &&
+                           with_.task.settings.events.format == cdc::event_format::debezium;
     with_.events.before_row(table, rows_.after());
     if (rows_.flaws().is_any()) with_.events.note_flaws(table, rows_.flaws());
     if (!std::exchange(table.has_changes, true)) with_.task.tables.note_change(table);
-    place_.precedes_load = table.awaits_first_load() &&
-                           with_.task.settings.events.format == cdc::event_format::debezium;
     const bool is_written = write_change(
         {.op = event_.op,
          .of = table_->relation.get(),
