@@ -739,4 +739,12 @@ def inherited_rules_do_not_excuse_an_unexplained_column(shop):
     shop.reports("shop.users was replaced", "unknown origin (pan)")
 
 
+@scenario
+@only_on("mariadb")
+def a_mask_follows_names_that_begin_with_a_dot(shop):
+    start_masked(shop)
+    shop.source("alter table users change .email .address varchar(40), add email text")
+    shop.expect("select address from shop.users", "****")
+
+
 main()

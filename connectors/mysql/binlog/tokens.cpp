@@ -146,7 +146,8 @@ std::optional<table_name> token_reader::take_table() {
 }
 
 std::string token_reader::take_column() {
-    accept(".");
+    // After a leading dot, the next dot begins another name.
+    if (accept(".")) return take().text;
     auto out = take().text;
     while (accept("."))
         out = take().text;
