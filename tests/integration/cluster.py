@@ -153,6 +153,24 @@ class Cluster:
 
         wait_for(is_in_sync, seconds, "all replicas are in sync")
 
+    def await_agreement(self, topic, seconds=60):
+        """Waits until all nodes name the same leaders. A node that was cut off may still report
+        full ISRs, and serve its former partitions up to an old high watermark."""
+        def leaders_at(member):
+            admin = AdminClient({"bootstrap.servers": member.address, **QUICK_CLIENT,
+                                 **self.security})
+            found = admin.list_topics(topic, timeout=2).topics[topic].partitions
+            return {index: each.leader for index, each in found.items()}
+
+        def agree():
+            try:
+                first, *others = map(leaders_at, self.members)
+            except confluent_kafka.KafkaException:
+                return False
+            return first and all(each == first for each in others)
+
+        wait_for(agree, seconds, "all nodes name the same leaders")
+
     def tool(self, name, *arguments):
         done = subprocess.run([WEIR, "tool", name, "--bootstrap-server", self.address, *arguments],
                               capture_output=True, text=True, timeout=120, check=False)

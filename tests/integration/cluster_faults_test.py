@@ -148,6 +148,7 @@ def main():
             mend = fault(host, [each for each in cluster.members if each is not host])
             load.await_progress()
             mend()
+            cluster.await_agreement("t")
             cluster.await_in_sync()
             load.await_progress()
         print(f"{len(faults)} faults; {load.finish()} records are there once")
