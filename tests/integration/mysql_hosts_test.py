@@ -18,6 +18,14 @@ def create_pair(shop):
     return primary, replica
 
 
+def use_galera(shop):
+    """Returns two nodes. The source is the first."""
+    first, second = shop.cleanup.enter_context(galera_pair())
+    shop.use(first)
+    shop.source.create()
+    return first, second
+
+
 def start_behind_proxy(shop):
     port = shop.server.port
     proxy = CutProxy(port)
@@ -130,9 +138,7 @@ def a_name_that_moves_to_an_expired_password_is_reported(shop):
 @scenario
 @only_on("mariadb")
 def a_galera_node_that_leaves_its_cluster_is_noticed(shop):
-    first, second = shop.cleanup.enter_context(galera_pair())
-    shop.use(first)
-    shop.source.create()
+    first, second = use_galera(shop)
     shop.source(ITEMS)
     shop.capture = {"dsn": first.dsn(second)}
     shop.more = shop.sink("copy", EVOLVING)
@@ -282,9 +288,7 @@ def a_virtual_column_on_a_replica_is_reported_once(shop):
 @scenario
 @only_on("mariadb")
 def a_virtual_column_on_galera_is_reported(shop):
-    first, second = shop.cleanup.enter_context(galera_pair())
-    shop.use(first)
-    shop.source.create()
+    _, second = use_galera(shop)
     shop.source(ITEMS + "alter table items add v int as (n + 1) virtual")
     shop.start_copy("items")
     second.sql("set wsrep_sync_wait = 7, binlog_row_image = minimal; update shop.items set n = 5")
