@@ -21,6 +21,7 @@ tests=(
 )
 # The runtime needs the current libc, and an upgrade of its headers means a complete rebuild.
 sanitizers=(libclang-rt-19-dev llvm-19 python3-psycopg2)
+full=(debootstrap systemd percona-toolkit)
 # The packages of each optional connector: [NAME]="PACKAGE...".
 declare -A optional=([lake]="python3-pip" [iceberg]="python3-pip libroaring-dev libxxhash-dev"
                      # The other libraries are for the private MariaDB of tests and examples.
@@ -51,7 +52,7 @@ while [ $# -gt 0 ]; do
     --with:value) add_connector "$2"; shift ;;
     --tests:*) packages+=("${tests[@]}"); add_connector all ;;
     --sanitize:*) packages+=("${sanitizers[@]}"); add_connector all ;;
-    --full:*) packages+=("${tests[@]}" "${sanitizers[@]}" debootstrap systemd); add_connector all ;;
+    --full:*) packages+=("${tests[@]}" "${sanitizers[@]}" "${full[@]}"); add_connector all ;;
     *) echo "usage: tests/setup.sh [--tests | --sanitize | --full] [--with NAME]..." >&2; exit 2 ;;
   esac
   shift

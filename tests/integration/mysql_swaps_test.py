@@ -1,6 +1,11 @@
 """Goal: a swap by gh-ost or pt-osc that drops rows leaves none of them in a copy.
-Method: run the statements of these tools, and compare the copy in Postgres with the server."""
-from mysql_pipeline import ITEMS, SWAP, main, mysql_only, only_on
+Method: run pt-osc or the tools' statements, and compare the copy in Postgres with the server."""
+import itertools
+import subprocess
+import threading
+from concurrent.futures import ThreadPoolExecutor
+
+from mysql_pipeline import ITEMS, SWAP, main, mysql_only, numbers, only_on
 from sync_pair import scenario
 
 
@@ -256,6 +261,73 @@ def the_checkpoint_table_of_gh_ost_is_not_captured(shop):
         insert into _items_ghk values (1, 'a@example.com');""" + ITEMS)
     shop.equal("items")
     assert not shop.target("select 1 from pg_tables where tablename = '_items_ghk'")
+
+
+@scenario
+def the_original_loses_a_unique_key_during_the_copy(shop):
+    shop.source("""create table items(id int primary key, n int unique);
+        insert into items values (1, 1), (2, 2)""")
+    shop.start_copy("items")
+    shop.apply("items", """create table _items_gho like items;
+        alter table _items_gho add index(id, n);
+        alter table items drop index n; update items set n = 7""", SWAP)
+    shop.expect("select id from shop.items", 1)
+
+
+def run_pt_osc(shop, table, change, *options):
+    """Without the first two options, the tool may contact other hosts."""
+    return subprocess.run(
+        ["pt-online-schema-change", "--no-version-check", "--recursion-method=none", "--execute",
+         "--chunk-size=200", "--alter", change, *options,
+         f"h=127.0.0.1,P={shop.server.port},u=root,D=shop,t={table}"],
+        stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
+
+
+@scenario
+def pt_osc_alters_a_table_under_writes(shop):
+    shop.source(f"""create table items(id int auto_increment primary key, n int);
+        insert into items select g, g from {numbers(3000)}; update items set id = 0 where id = 1""")
+    shop.start_copy("items")
+    stop = threading.Event()
+
+    def write():
+        for step in itertools.takewhile(lambda _: not stop.wait(0.01), itertools.count(2)):
+            shop.server.sql(f"""update items set n = n + 1 where id = {3001 - step};
+                delete from items where id = {step}; insert into items(n) values (0)""", "shop")
+    with ThreadPoolExecutor() as pool:
+        writer = pool.submit(write)
+        try:
+            done = run_pt_osc(shop, "items", "add s varchar(9) not null default 'x'")
+        finally:
+            stop.set()
+        writer.result()
+    assert done.returncode == 0, done.stdout
+    shop.equal("items")
+    shop.settle()
+    assert not shop.events("items", "t") and not shop.source_problems()
+
+
+@scenario
+def pt_osc_alters_a_parent_table(shop):
+    shop.source(ITEMS + """create table parts(id int primary key, item int,
+        foreign key (item) references items(id)); insert into parts values (1, 1)""")
+    shop.start_copy("items", "parts")
+    done = run_pt_osc(shop, "items", "add m int default 5",
+                      "--alter-foreign-keys-method=rebuild_constraints")
+    assert done.returncode == 0, done.stdout
+    shop.apply("items parts", "update items set n = 0; update parts set item = 2")
+    assert not shop.source_problems()
+
+
+@scenario
+def pt_osc_does_not_drop_a_row_without_a_parent(shop):
+    """The source relies on this, and writes no truncate event for a table with a foreign key."""
+    shop.source(ITEMS + """create table parts(id int primary key, item int,
+        foreign key (item) references items(id)); set foreign_key_checks = 0;
+        insert into parts values (1, 1), (2, 99); set foreign_key_checks = 1""")
+    shop.start_copy("parts")
+    assert "`parts` was not altered" in run_pt_osc(shop, "parts", "add n int").stdout
+    shop.apply("parts", "insert into parts values (3, 2)")
 
 
 main()

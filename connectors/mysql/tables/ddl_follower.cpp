@@ -461,6 +461,8 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
         return;
     }
     follow_column_names(*table, parsed);
+    // The table may now get rows that do not fit a shadow that was created earlier.
+    table->safe_shadow.clear();
     // The next definition does not show a type that the key had in between.
     const auto key = key_of(*table);
     const bool hides_key_type =
