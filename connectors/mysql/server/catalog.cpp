@@ -6,6 +6,7 @@
 #include "base/text/ascii.hpp"
 #include "base/text/lists.hpp"
 #include "base/text/numbers.hpp"
+#include "connectors/mysql/model/engine.hpp"
 #include "connectors/mysql/server/column_type.hpp"
 
 namespace weir::connectors::mysql {
@@ -110,13 +111,6 @@ std::string without_escapes(std::string text) {
     return text;
 }
 
-// These engines show rows that are stored elsewhere. CSV also rounds the values that it stores.
-bool is_foreign_engine(const std::string& engine) {
-    constexpr std::string_view engines[] = {"federated", "connect", "spider",
-                                            "sphinx",    "oqgraph", "csv"};
-    return std::ranges::count(engines, base::lower(engine)) > 0;
-}
-
 std::unexpected<error> unsupported(std::string text) {
     return std::unexpected(error{std::move(text), error_kind::permanent, unsupported_table_code});
 }
@@ -201,7 +195,7 @@ result<described_table> describe_table(session& server, const table_name& name) 
         return unsupported("table " + name.text() +
                            " is a MERGE table, whose changes the binlog may assign "
                            "to its parts; Weir can capture neither it nor its parts");
-    if (is_foreign_engine(table->front()[0]))
+    if (is_foreign_engine(base::lower(table->front()[0])))
         return unsupported("table " + name.text() + " has the engine " + table->front()[0] +
                            ", so its rows may change without events in the binlog");
     out.engine = base::lower(table->front()[0]);
@@ -237,7 +231,7 @@ result<described_table> describe_table(session& server, const table_name& name) 
     }
     if (auto keyed = read_key(server, name, std::move(marked), out); !keyed) return pass(keyed);
     if (auto done = correct_defaults(server, name, out.definition); !done) return pass(done);
-    const bool is_in_memory = out.engine == "memory";
+    const bool is_in_memory = is_memory_engine(out.engine);
     if (auto done = check_real_key(server, name, out.definition, is_in_memory); !done)
         return pass(done);
     const bool is_partitioned = table->front()[2].contains("partitioned");

@@ -88,11 +88,11 @@ bool backfill::skips_changes(const table_state& table, const logged_commit& by) 
     if (table.reads.empty() || !table.reads.front().is_required()) return false;
     // The source has not followed the foreign keys of an added table, so it would miss cascades.
     const auto& added_at = table.reads.front().added_at;
-    if (added_at && !table.has_records && by.precedes(*added_at) &&
+    if (added_at && !table.topic.has_records && by.precedes(*added_at) &&
         is_below_floor(by, with_.task.facts.end))
         return true;
     if (!table.definition->key.empty()) return false;
-    return !table.has_records || table.reads.front().truncates ||
+    return !table.topic.has_records || table.reads.front().truncates ||
            with_.task.settings.events.format == cdc::event_format::exact;
 }
 
@@ -244,13 +244,14 @@ bool backfill::begin_chunk() {
     task.origin.offset = with_.stream.cursor().offset;
     if (definition.columns.empty()) {
         // The source has taken the renamed view for a table, and may have written a truncate event.
-        if (chunk_->is_view && !table.destinations.empty())
+        if (chunk_->is_view && !table.topic.destinations.empty())
             task.note_doubt("a view or sequence has replaced table " + table.name.text() +
                             ", so its topic gets no more changes, and its copies may be empty");
         with_.events.remove(table, table.ddl.may_be_renamed ? "renamed" : "dropped");
     } else if (!is_open_) {
-        with_.events.adopt(table, definition,
-                           table.reads.front().kind == read_kind::initial && !table.has_records);
+        with_.events.adopt(
+            table, definition,
+            table.reads.front().kind == read_kind::initial && !table.topic.has_records);
         table.ddl.may_be_unlogged = false;
     }
     if (job_->epoch != table.epoch || (definition.key.empty() && !job_->window.empty())) {
@@ -265,10 +266,11 @@ bool backfill::begin_chunk() {
     if (begins_table && definition.key.empty() &&
         task.settings.events.format == cdc::event_format::exact)
         with_.events.truncate(table);
-    const bool ends_difference = !table.has_extra_rows && table.lossy_count == job_->lossy_count;
-    if (begins_table && !table.difference.empty() && ends_difference) {
+    const bool ends_difference =
+        !table.topic.has_extra_rows && table.lossy_count == job_->lossy_count;
+    if (begins_table && !table.topic.difference.empty() && ends_difference) {
         // From now on the topic is right only if the read ends.
-        table.difference.clear();
+        table.topic.difference.clear();
         with_.events.note_skipped_rows(table);
         table.reads.front().kind = read_kind::repair;
         task.tables.note_status(table);
@@ -295,7 +297,8 @@ bool backfill::begin_chunk() {
 cdc::snapshot_marker backfill::marker_of(bool ends_table) const {
     using enum cdc::snapshot_marker;
     const auto& table = *job_->table;
-    if (table.reads.front().kind != read_kind::initial || table.has_changes) return incremental;
+    if (table.reads.front().kind != read_kind::initial || table.topic.has_changes)
+        return incremental;
     if (ends_table && chunk_->ends_snapshot) return last;
     if (!with_.task.stored.has_snapshot_rows) return first;
     if (ends_table) return last_in_data_collection;
@@ -321,7 +324,7 @@ void backfill::write_rows() {
         place.excluded = next_row_ == 0 ? std::string_view(excluded_) : "";
         place.redefined = begins_reread && is_exact ? connect::data::all_rows : "";
         place.begins_keyless_load =
-            begins_reread && table.has_records && chunk_->definition->key.empty();
+            begins_reread && table.topic.has_records && chunk_->definition->key.empty();
         with_.events.before_row(table, row);
         if (!task.writer
                  ->row({.op = cdc::operation::read, .of = table.relation.get(), .after = row},

@@ -208,11 +208,11 @@ result<> change_writer::check_keys(const statement& parsed) {
 void change_writer::write_truncate(table_state& table) {
     with_.task.tables.interrupt(table);
     // Without a definition, no row was delivered.
-    if (!table.definition && !table.has_records) return;
+    if (!table.definition && !table.topic.has_records) return;
     const auto relation = table.relation ? *table.relation : with_.events.describe(table);
     const bool is_written = write_change({.op = cdc::operation::truncate, .of = &relation},
                                          cdc::earlier_delivery::none);
-    if (is_written && (!table.has_records || with_.events.check_truncate(table)))
+    if (is_written && (!table.topic.has_records || with_.events.check_truncate(table)))
         with_.events.end_difference(table);
 }
 
@@ -334,11 +334,11 @@ void change_writer::write_row() {
     };
     if (with_.reads.skips_changes(table, author_)) return note();
     // skipped.operations may leave out the first change, so the later ones are marked too.
-    place_.precedes_load = (!table.has_records || table.awaits_first_load()) &&
+    place_.precedes_load = (!table.topic.has_records || table.awaits_first_load()) &&
                            with_.task.settings.events.format == cdc::event_format::debezium;
     with_.events.before_row(table, rows_.after());
     if (rows_.flaws().is_any()) with_.events.note_flaws(table, rows_.flaws());
-    if (!std::exchange(table.has_changes, true)) with_.task.tables.note_change(table);
+    if (!std::exchange(table.topic.has_changes, true)) with_.task.tables.note_change(table);
     const bool is_written = write_change(
         {.op = event_.op,
          .of = table_->relation.get(),

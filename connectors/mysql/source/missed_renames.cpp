@@ -56,7 +56,7 @@ std::string change_of(const task_state& task, const table_state& table, table_li
 void guard_missed_renames(task_state& task, std::span<const catalog_table> captured, bool is_gap) {
     std::vector<const table_state*> ruled;
     for (const auto& [name, table] : task.tables.all()) {
-        if (table.is_present && !table.hidden_columns.empty()) ruled.push_back(&table);
+        if (table.is_present && !table.rules.hidden_columns.empty()) ruled.push_back(&table);
     }
     // A first start has skipped nothing.
     const bool reports = !task.tables.all().empty() &&

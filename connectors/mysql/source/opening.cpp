@@ -4,6 +4,7 @@
 
 #include "base/text/ascii.hpp"
 #include "connect/cdc/rules/hashing.hpp"
+#include "connectors/mysql/model/engine.hpp"
 #include "connectors/mysql/server/binlog_feed.hpp"
 #include "connectors/mysql/source/findings.hpp"
 #include "connectors/mysql/source/missed_renames.hpp"
@@ -15,23 +16,14 @@
 namespace weir::connectors::mysql {
 namespace {
 
-bool is_memory_engine(std::string_view engine) {
-    return engine == "memory" || engine == "heap";
-}
-
-bool lacks_transactions(std::string_view engine) {
-    return engine == "myisam" || engine == "aria" || engine == "archive";
-}
-
 // The stored engine counts too, because the catalog may be ahead of the stream.
 bool has_engine(task_state& task, const catalog_table& table, bool (*is_wanted)(std::string_view)) {
     const auto* known = task.tables.find(table.name);
     return is_wanted(base::lower(table.engine)) || (known != nullptr && is_wanted(known->engine));
 }
 
-// After a crash, such a table can have changes that the binlog lacks, or lack logged ones.
 bool is_crash_prone(task_state& task, const catalog_table& table) {
-    return task.stored.has_flushed_lazily || has_engine(task, table, lacks_transactions);
+    return task.stored.has_flushed_lazily || has_engine(task, table, is_crash_prone_engine);
 }
 
 bool has_matched(const table_book& tables, const cdc::name_pattern& rule) {
@@ -43,11 +35,11 @@ bool has_matched(const table_book& tables, const cdc::name_pattern& rule) {
 std::vector<std::string> revealed_columns(const table_state& table,
                                           const cdc::column_rules& rules) {
     std::vector<std::string> out;
-    if (table.hidden_columns.empty()) return out;
+    if (table.rules.hidden_columns.empty()) return out;
     const auto known = known_columns(table);
     for (const auto& each : known.columns) {
-        const auto hidden = table.hidden_columns.find(each.name);
-        if (hidden != table.hidden_columns.end() && rules.captures(known, each) &&
+        const auto hidden = table.rules.hidden_columns.find(each.name);
+        if (hidden != table.rules.hidden_columns.end() && rules.captures(known, each) &&
             shown_characters(rules, known, each) > hidden->second)
             out.push_back(each.name);
     }
@@ -338,7 +330,7 @@ result<> opening::pass_gap(gap_extent extent, const std::string& reason) {
     has_skipped_binlog_ = true;
     for (auto& [name, table] : task_.tables.all()) {
         table.ddl.note_unknown_change();
-        table.safe_shadow.clear();
+        table.shadow.safe_name.clear();
         table.relation.reset();
         task_.tables.note_change(table);
     }
@@ -349,9 +341,9 @@ result<> opening::pass_gap(gap_extent extent, const std::string& reason) {
 void opening::follow_earlier_start(table_state& table) {
     const auto& settings = task_.settings;
     if (is_first_ && settings.accepts_differences &&
-        (!table.difference.empty() || table.has_skipped_rows)) {
-        table.difference.clear();
-        table.has_extra_rows = table.has_skipped_rows = false;
+        (!table.topic.difference.empty() || table.topic.has_skipped_rows)) {
+        table.topic.difference.clear();
+        table.topic.has_extra_rows = table.topic.has_skipped_rows = false;
         task_.tables.note_status(table);
     }
     if (!lost_changes_.empty()) return events_.reload(table, lost_changes_);
@@ -361,7 +353,7 @@ void opening::follow_earlier_start(table_state& table) {
         if (settings.events.format == cdc::event_format::exact ||
             std::ranges::any_of(table.reads, &pending_read::truncates))
             events_.truncate(table);
-        table.has_changes = task_.stored.has_snapshot_rows = false;
+        table.topic.has_changes = task_.stored.has_snapshot_rows = false;
         table.reads.clear();
         task_.tables.add_read(table, {read_kind::initial});
     }
@@ -369,7 +361,7 @@ void opening::follow_earlier_start(table_state& table) {
 
 // The stream continues in another binlog, or at another place of this one.
 void opening::follow_jump(table_state& table) {
-    for (auto* end : {&table.ignored_repair_end, &table.checked_swap_end}) {
+    for (auto* end : {&table.ignored_repair_end, &table.shadow.checked_end}) {
         if (end->file == 0) continue;
         *end = task_.facts.end.place();
         task_.tables.note_change(table);
@@ -395,9 +387,9 @@ void opening::follow_server_change(table_state& table, const catalog_table& list
     const bool may_be_empty = may_have_restarted_ && !task_.facts.is_mariadb &&
                               has_engine(task_, listed, is_memory_engine);
     const bool may_be_damaged = may_have_crashed_ && is_crash_prone(task_, listed);
-    auto& emptied = task_.stored.emptied;
-    if ((may_be_empty || may_be_damaged) && std::ranges::count(emptied, table.name) == 0)
-        emptied.push_back(table.name);
+    auto& stale = task_.stored.stale_tables;
+    if ((may_be_empty || may_be_damaged) && std::ranges::count(stale, table.name) == 0)
+        stale.push_back(table.name);
 }
 
 void opening::survey() {
@@ -427,7 +419,8 @@ void opening::survey() {
         follow_server_change(table, each);
         if (table.is_present) continue;
         const bool reads = !is_takeover && settings.snapshot.reads(each.name);
-        if (!reads && !is_takeover && !starts_over_ && table.has_records && !table.is_dropped) {
+        if (!reads && !is_takeover && !starts_over_ && table.topic.has_records &&
+            !table.is_dropped) {
             events_.resume_unread(table);
             continue;
         }
@@ -436,8 +429,8 @@ void opening::survey() {
                                             : read_kind::repair);
         if (reads && !starts_over_) table.reads.front().added_at = task_.facts.end;
         // Its readers may have got the existing rows in another way.
-        table.has_records |= !reads;
-        table.has_changes = false;
+        table.topic.has_records |= !reads;
+        table.topic.has_changes = false;
     }
     if (may_have_restarted_) stored.has_flushed_lazily = task_.facts.flushes_lazily();
     events_.follow_left_topics();

@@ -72,7 +72,7 @@ bool read_stream(const tree& json, position& into) {
             .origin = std::string(json["origin"].string()),
             .key_salt = std::string(json["key_salt"].string()),
             .last_table_id = number_of<std::uint32_t>(json["last_table"]),
-            .emptied = names_in(json["emptied"]),
+            .stale_tables = names_in(json["stale_tables"]),
             .has_flushed_lazily = json["lazy_flush"].is_true(),
             .doubt = std::string(json["doubt"].string()),
             .has_unchecked_rules = json["unchecked_rules"].is_true()};
@@ -144,8 +144,8 @@ cascading_key key_in(const tree& json) {
 bool hides_key(const table_state& table) {
     return table.definition && std::ranges::any_of(table.definition->key, [&](auto index) {
                const auto& column = table.definition->columns[index];
-               const auto hidden = table.hidden_columns.find(column.name);
-               if (hidden == table.hidden_columns.end()) return false;
+               const auto hidden = table.rules.hidden_columns.find(column.name);
+               if (hidden == table.rules.hidden_columns.end()) return false;
                const bool fits = column.kind == column_kind::integer ||
                                  (column.kind == column_kind::text && column.size != 0 &&
                                   column.size <= hidden->second);
@@ -156,7 +156,7 @@ bool hides_key(const table_state& table) {
 void add_hidden_columns(const table_state& table, tree& into) {
     auto names = tree::array();
     auto truncated = tree::object();
-    for (const auto& [name, shown] : table.hidden_columns) {
+    for (const auto& [name, shown] : table.rules.hidden_columns) {
         names.push_back(name);
         if (shown > 0) truncated.set(name, shown);
     }
@@ -192,6 +192,35 @@ void set_place(tree& into, const char* name, const binlog_place& place) {
         into.set(name, tree::object({{"file", place.file}, {"pos", place.offset}}));
 }
 
+rule_marks rules_in(const tree& json) {
+    rule_marks out = {.table_aliases = names_in(json["table_aliases"]),
+                      .clear_columns = texts_of(json["clear_columns"])};
+    for (const auto& name : texts_of(json["hidden_columns"]))
+        out.hidden_columns[name] = number_of<std::uint32_t>(json["truncated_columns"][name]);
+    for (const auto& [name, aliases] : json["column_aliases"].members())
+        out.column_aliases[name] = texts_of(aliases);
+    return out;
+}
+
+topic_state topic_in(const tree& json) {
+    return {.has_records = json["records"].is_true(),
+            .has_changes = json["changes"].is_true(),
+            .was_truncated = json["truncated"].is_true(),
+            .definition_count = number_of<std::uint32_t>(json["definitions"]),
+            .key_values = {.has_zero = json["zero_key"].is_true(),
+                           .has_zero_date = json["zero_date_key"].is_true(),
+                           .has_epoch = json["epoch_key"].is_true()},
+            .row_digest = std::string(json["row_digest"].string()),
+            .key_digest = std::string(json["key_digest"].string()),
+            .destinations = texts_of(json["destinations"]),
+            .filter_steps = texts_of(json["filter_steps"]),
+            .skipped = number_of<std::uint32_t>(json["skipped"]),
+            .filter_digest = std::string(json["filter_digest"].string()),
+            .has_skipped_rows = json["skipped_rows"].is_true(),
+            .difference = std::string(json["difference"].string()),
+            .has_extra_rows = json["extra_rows"].is_true()};
+}
+
 bool read_table(const tree& partition, const tree& json, table_state& into) {
     into = {.name = name_in(partition),
             .is_present = json["present"].is_true(),
@@ -208,38 +237,18 @@ bool read_table(const tree& partition, const tree& json, table_state& into) {
                     .expected_columns = texts_of(json["expected_columns"])},
             .last_number = number_of<std::int16_t>(json["last_number"]),
             .former_columns = texts_of(json["former_columns"]),
-            .table_aliases = names_in(json["table_aliases"]),
-            .clear_columns = texts_of(json["clear_columns"]),
+            .rules = rules_in(json),
             .unread_keys = names_in(json["unread_keys"]),
             .invalid_dates = texts_of(json["invalid_dates"]),
             .virtual_columns = texts_of(json["virtual_columns"]),
-            .safe_shadow = std::string(json["safe_shadow"].string()),
-            .shadow_columns = texts_of(json["shadow_columns"]),
-            .key_values = {.has_zero = json["zero_key"].is_true(),
-                           .has_zero_date = json["zero_date_key"].is_true(),
-                           .has_epoch = json["epoch_key"].is_true()},
-            .has_records = json["records"].is_true(),
-            .has_changes = json["changes"].is_true(),
-            .row_digest = std::string(json["row_digest"].string()),
-            .key_digest = std::string(json["key_digest"].string()),
-            .destinations = texts_of(json["destinations"]),
-            .filter_steps = texts_of(json["filter_steps"]),
-            .skipped = number_of<std::uint32_t>(json["skipped"]),
-            .filter_digest = std::string(json["filter_digest"].string()),
-            .has_skipped_rows = json["skipped_rows"].is_true(),
-            .definition_count = number_of<std::uint32_t>(json["definitions"]),
-            .difference = std::string(json["difference"].string()),
-            .has_extra_rows = json["extra_rows"].is_true(),
-            .was_truncated = json["truncated"].is_true(),
+            .shadow = {.safe_name = std::string(json["safe_shadow"].string()),
+                       .columns = texts_of(json["shadow_columns"]),
+                       .checked_end = place_in(json["checked_swap"])},
+            .topic = topic_in(json),
             .ignored_repair_end = place_in(json["ignored_repair"]),
-            .checked_swap_end = place_in(json["checked_swap"]),
             .engine = std::string(json["engine"].string())};
     for (const auto& [name, number] : json["numbers"].members())
         into.numbers[name] = number_of<std::int16_t>(number);
-    for (const auto& name : texts_of(json["hidden_columns"]))
-        into.hidden_columns[name] = number_of<std::uint32_t>(json["truncated_columns"][name]);
-    for (const auto& [name, aliases] : json["column_aliases"].members())
-        into.column_aliases[name] = texts_of(aliases);
     for (const auto& each : json["foreign_keys"].items())
         into.foreign_keys.push_back(key_in(each));
     if (json["definition"].is_object() &&
@@ -280,7 +289,7 @@ std::string offset_of(const position& at) {
     if (at.takeover)
         out.set("takeover",
                 tree::object({{"event", at.takeover->events}, {"row", at.takeover->rows}}));
-    if (!at.emptied.empty()) out.set("emptied", json_of(at.emptied));
+    if (!at.stale_tables.empty()) out.set("stale_tables", json_of(at.stale_tables));
     if (at.has_flushed_lazily) out.set("lazy_flush", true);
     if (!at.doubt.empty()) out.set("doubt", at.doubt);
     if (at.has_unchecked_rules) out.set("unchecked_rules", true);
@@ -297,10 +306,10 @@ std::string offset_of(const table_state& table) {
                              {"altered", table.ddl.is_altered},
                              {"last_number", table.last_number},
                              {"former_columns", tree::array_of(table.former_columns)},
-                             {"clear_columns", tree::array_of(table.clear_columns)},
+                             {"clear_columns", tree::array_of(table.rules.clear_columns)},
                              {"invalid_dates", tree::array_of(table.invalid_dates)},
                              {"virtual_columns", tree::array_of(table.virtual_columns)},
-                             {"safe_shadow", table.safe_shadow},
+                             {"safe_shadow", table.shadow.safe_name},
                              {"created", table.ddl.is_created},
                              {"swapped", table.ddl.is_swapped},
                              {"key_modified", table.ddl.is_key_modified},
@@ -308,39 +317,39 @@ std::string offset_of(const table_state& table) {
                              {"may_be_unlogged", table.ddl.may_be_unlogged},
                              {"added_columns", tree::array_of(table.ddl.added_columns)},
                              {"expected_columns", tree::array_of(table.ddl.expected_columns)},
-                             {"shadow_columns", tree::array_of(table.shadow_columns)},
+                             {"shadow_columns", tree::array_of(table.shadow.columns)},
                              {"unknown_columns", table.ddl.has_unknown_columns},
-                             {"records", table.has_records},
-                             {"zero_key", table.key_values.has_zero},
-                             {"zero_date_key", table.key_values.has_zero_date},
-                             {"epoch_key", table.key_values.has_epoch},
+                             {"records", table.topic.has_records},
+                             {"zero_key", table.topic.key_values.has_zero},
+                             {"zero_date_key", table.topic.key_values.has_zero_date},
+                             {"epoch_key", table.topic.key_values.has_epoch},
                              {"engine", table.engine},
-                             {"changes", table.has_changes},
-                             {"row_digest", table.row_digest},
-                             {"key_digest", table.key_digest},
-                             {"destinations", tree::array_of(table.destinations)},
-                             {"filter_steps", tree::array_of(table.filter_steps)},
-                             {"skipped", table.skipped},
-                             {"filter_digest", table.filter_digest},
-                             {"skipped_rows", table.has_skipped_rows},
+                             {"changes", table.topic.has_changes},
+                             {"row_digest", table.topic.row_digest},
+                             {"key_digest", table.topic.key_digest},
+                             {"destinations", tree::array_of(table.topic.destinations)},
+                             {"filter_steps", tree::array_of(table.topic.filter_steps)},
+                             {"skipped", table.topic.skipped},
+                             {"filter_digest", table.topic.filter_digest},
+                             {"skipped_rows", table.topic.has_skipped_rows},
                              {"unread_keys", json_of(table.unread_keys)},
-                             {"definitions", table.definition_count},
-                             {"difference", table.difference},
-                             {"extra_rows", table.has_extra_rows}});
+                             {"definitions", table.topic.definition_count},
+                             {"difference", table.topic.difference},
+                             {"extra_rows", table.topic.has_extra_rows}});
     if (table.definition) out.set("definition", json_of(*table.definition));
-    if (table.was_truncated) out.set("truncated", true);
+    if (table.topic.was_truncated) out.set("truncated", true);
     set_place(out, "ignored_repair", table.ignored_repair_end);
-    set_place(out, "checked_swap", table.checked_swap_end);
+    set_place(out, "checked_swap", table.shadow.checked_end);
     add_hidden_columns(table, out);
     auto numbers = tree::object();
     for (const auto& [name, number] : table.numbers)
         numbers.set(name, number);
     out.set("numbers", std::move(numbers));
     auto columns = tree::object();
-    for (const auto& [name, aliases] : table.column_aliases)
+    for (const auto& [name, aliases] : table.rules.column_aliases)
         columns.set(name, tree::array_of(aliases));
     out.set("column_aliases", std::move(columns));
-    out.set("table_aliases", json_of(table.table_aliases));
+    out.set("table_aliases", json_of(table.rules.table_aliases));
     auto keys = tree::array();
     for (const auto& each : table.foreign_keys)
         keys.push_back(json_of(each));

@@ -26,7 +26,7 @@ struct position {
     std::string key_salt = {};
     std::uint32_t last_table_id = 0;
     // Tables that a restart or crash may have changed. They are read again after the backlog.
-    std::vector<table_name> emptied = {};
+    std::vector<table_name> stale_tables = {};
     // innodb_flush_log_at_trx_commit has been 0 since the server's start.
     bool has_flushed_lazily = false;
     std::string doubt = {};            // why any topic may lack changes

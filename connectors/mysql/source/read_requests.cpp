@@ -54,7 +54,7 @@ std::expected<pending_read, std::string> read_requests::plan_read(table_state& t
                                "or use format = \"exact\" and no condition");
     if (condition.empty())
         return pending_read{.kind = read_kind::requested,
-                            .truncates = is_exact && table.has_extra_rows};
+                            .truncates = is_exact && table.topic.has_extra_rows};
     const auto sql = condition_sql(condition, task_.writer->schema_of(relation), options.columns);
     if (!sql) return std::unexpected(sql.error());
     if (const auto planned = task_.server->execute("SELECT 1 FROM " + quoted_name(table.name) +

@@ -60,10 +60,12 @@ void report_tables(const sdk::change& change, const table_book& before, const ta
         const auto& earlier =
             found == before.all().end() ? table_state{name, false} : found->second;
         if (begins_load(table) && (!begins_load(earlier) || change.is_reset())) loaded.add(table);
-        if (earlier.has_records && !table.has_records) emptied.add(table);
+        if (earlier.topic.has_records && !table.topic.has_records) emptied.add(table);
         if (earlier.is_present && !table.is_present) left.add(table);
-        if (table.is_present && !table.difference.empty() && table.difference != earlier.difference)
-            change.report(WEIR_EFFECT_LEFTOVER, "table " + name.text() + " " + table.difference,
+        if (table.is_present && !table.topic.difference.empty() &&
+            table.topic.difference != earlier.topic.difference)
+            change.report(WEIR_EFFECT_LEFTOVER,
+                          "table " + name.text() + " " + table.topic.difference,
                           "run `weir reset`");
     }
     emptied.report(change, WEIR_EFFECT_LOSS, "truncate events empty the copies of ");

@@ -122,9 +122,9 @@ result<> stream_run::watch_grants() {
 }
 
 // The changes from before the restart must not follow the truncate event.
-void stream_run::repair_emptied_tables() {
+void stream_run::repair_stale_tables() {
     if (stream_.place() < task_.facts.end.place()) return;
-    for (const auto& name : std::exchange(task_.stored.emptied, {})) {
+    for (const auto& name : std::exchange(task_.stored.stale_tables, {})) {
         if (auto* table = task_.tables.find(name); table != nullptr)
             events_.repair(*table, row_effect::replaces_rows,
                            "may have changed without events at a restart or crash of the server");
@@ -141,7 +141,7 @@ result<> stream_run::watch_server() {
     }
     if (stream_.committed() == nullptr) {
         if (auto settled = cascades_.settle(stream_.place()); !settled) return settled;
-        repair_emptied_tables();
+        repair_stale_tables();
     }
     if (task_.now_us - tables_watched_us_ >= watch_tables_every_us) {
         tables_watched_us_ = task_.now_us;

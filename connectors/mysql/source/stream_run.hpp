@@ -42,7 +42,7 @@ class stream_run {
     result<> watch_flushing();
     result<> watch_gtids();
     result<> watch_grants();
-    void repair_emptied_tables();
+    void repair_stale_tables();
     result<> watch_server();
     result<> check_origin();
     result<> check_writable();

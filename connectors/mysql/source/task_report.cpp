@@ -59,7 +59,7 @@ void task_report::update_topics() {
             const bool is_initial =
                 !table.reads.empty() && table.reads.front().kind == read_kind::initial;
             if (options.format == cdc::event_format::exact && !is_initial && !table.definition &&
-                !table.was_truncated)
+                !table.topic.was_truncated)
                 untruncated_.push_back(topic);
         }
         const auto& owner = owners.try_emplace(topic, name).first->second;
@@ -164,14 +164,14 @@ void task_report::set_problem() {
         if (!table.field_collision.empty()) add(table.field_collision);
         if (!table.key_rule_problem.empty())
             add(table.key_rule_problem + ". To forget this, set on_difference = \"accept\"");
-        if (table.has_skipped_rows)
+        if (table.topic.has_skipped_rows)
             add("table " + name.text() +
                 " had to be read again, but snapshot.filter may skip rows "
                 "that its topic had. Remove the filter, or set on_difference = \"accept\"");
-        if (table.difference.empty()) continue;
-        add("table " + name.text() + " " + table.difference);
+        if (table.topic.difference.empty()) continue;
+        add("table " + name.text() + " " + table.topic.difference);
         if (differing.size() < table_list_bytes_max) differing += " " + name.text();
-        needs_reset |= !is_exact && table.has_extra_rows;
+        needs_reset |= !is_exact && table.topic.has_extra_rows;
     }
     if (count > problems_shown_max)
         problem_ += "; and " + std::to_string(count - problems_shown_max) + " more in the log";

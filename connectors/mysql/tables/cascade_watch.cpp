@@ -89,7 +89,7 @@ void cascade_watch::follow_unreadable_keys() {
         };
         const auto former = std::exchange(table.unread_keys, causes[name]);
         task_.tables.note_change(table);
-        if (table.has_records && std::ranges::any_of(former, hid_cascades))
+        if (table.topic.has_records && std::ranges::any_of(former, hid_cascades))
             events_.repair(table, row_effect::replaces_rows, unread_keys_reason);
     }
 }
@@ -97,7 +97,7 @@ void cascade_watch::follow_unreadable_keys() {
 void cascade_watch::repair_descendants(const table_name& unreadable) {
     if (!graph_.unreadable().contains(unreadable)) return;
     for (auto& [name, table] : task_.tables.all()) {
-        if (table.is_present && table.has_records &&
+        if (table.is_present && table.topic.has_records &&
             std::ranges::count(table.unread_keys, unreadable) > 0)
             events_.repair(table, row_effect::replaces_rows, unread_keys_reason);
     }
@@ -294,7 +294,7 @@ void cascade_watch::report_unknown_keys(const statement& parsed) {
     for (const auto& [former, name] : parsed.renames)
         add_descendants(name, children);
     for (const auto& each : children) {
-        if (auto* table = task_.tables.find(each); table != nullptr && table->has_records)
+        if (auto* table = task_.tables.find(each); table != nullptr && table->topic.has_records)
             events_.note_difference(*table,
                                     "may have changed without events, by a foreign key that was "
                                     "dropped, or whose parent was changed, before Weir took over",
@@ -306,7 +306,8 @@ void cascade_watch::act(std::span<const cascade_graph::effect> effects, const ta
     for (const auto& each : effects) {
         auto* table = task_.tables.find(each.table);
         if (table == nullptr) continue;
-        if (!table->has_records || (!table->reads.empty() && table->reads.front().truncates)) {
+        if (!table->topic.has_records ||
+            (!table->reads.empty() && table->reads.front().truncates)) {
             // Only the chunks that are not delivered yet are outdated.
             ++table->epoch;
         } else if (task_.settings.rereads_cascades) {

@@ -6,6 +6,7 @@
 #include "base/text/ascii.hpp"
 #include "base/text/unicode_case.hpp"
 #include "base/text/utf8.hpp"
+#include "connectors/mysql/model/engine.hpp"
 #include "connectors/mysql/server/catalog.hpp"
 #include "connectors/mysql/tables/definition.hpp"
 #include "connectors/mysql/tables/hidden_columns.hpp"
@@ -17,7 +18,7 @@ namespace {
 // The statement explains where these columns have gone.
 void follow_hidden_columns(table_state& table, const statement& parsed) {
     note_renamed_columns(table, parsed.renamed_columns);
-    auto& hidden = table.hidden_columns;
+    auto& hidden = table.rules.hidden_columns;
     const auto take = [&](const std::string& name) {
         const auto found = std::ranges::find_if(
             hidden, [&](const auto& each) { return base::equals_ignoring_case(each.first, name); });
@@ -68,8 +69,7 @@ binlog_place statement_place(const task_state& task) {
 // Whether a table of this engine may have other rows than the binlog shows up to this statement.
 // The source looks for a crash only when it connects, and only for the engines that it knows then.
 bool may_differ(const task_state& task, std::string_view engine) {
-    if (engine == "myisam" || engine == "aria")
-        return statement_place(task) < task.facts.end.place();
+    if (is_reliable_until_crash(engine)) return statement_place(task) < task.facts.end.place();
     return engine != "innodb";
 }
 
@@ -93,9 +93,10 @@ bool may_have_column(const table_state& table, const std::string& column) {
 // Copies treat a renamed column as dropped and added, and no read brings back deleted rows.
 void note_kept_rows(task_state& task, const table_state& table, const statement& parsed) {
     const auto& options = task.settings.events;
-    const bool may_lack_deletes = (table.skipped & cdc::operation_bit('d')) != 0 ||
-                                  options.skipped.contains('d') || !table.filter_steps.empty();
-    if (!table.has_records || !may_lack_deletes) return;
+    const bool may_lack_deletes = (table.topic.skipped & cdc::operation_bit('d')) != 0 ||
+                                  options.skipped.contains('d') ||
+                                  !table.topic.filter_steps.empty();
+    if (!table.topic.has_records || !may_lack_deletes) return;
     for (const auto& [former, name] : parsed.renamed_columns) {
         const auto only = with_column(table, former);
         if (!may_have_column(table, former) ||
@@ -119,8 +120,8 @@ table_definition possible_columns(const task_state& task, const statement& parse
         out.columns.push_back({.name = each});
     for (const auto& table : std::views::values(task.tables.all())) {
         // A rule for a whole table would hide all columns of the new one.
-        if (!parsed.catalog_columns.empty() && table.clear_columns.empty()) continue;
-        for (const auto& column : std::views::keys(table.hidden_columns))
+        if (!parsed.catalog_columns.empty() && table.rules.clear_columns.empty()) continue;
+        for (const auto& column : std::views::keys(table.rules.hidden_columns))
             out.columns.push_back({.name = column});
     }
     return out;
@@ -159,7 +160,7 @@ result<> ddl_follower::resolve_column(const table_name& table, std::string& name
     std::vector<std::string> known;
     for (const auto* each : {task_.tables.find_known(table), task_.tables.find_shadowed(table)}) {
         if (each == nullptr) continue;
-        std::ranges::copy(std::views::keys(each->hidden_columns), std::back_inserter(known));
+        std::ranges::copy(std::views::keys(each->rules.hidden_columns), std::back_inserter(known));
         std::ranges::copy(std::views::keys(each->numbers), std::back_inserter(known));
     }
     for (const auto& each : known) {
@@ -202,7 +203,7 @@ result<> ddl_follower::check_constraints(table_state& shadowed, statement& parse
     const auto end = may_violate ? read_binlog_end(*task_.server) : pass(may_violate);
     if (!end) return pass(end);
     parsed.may_drop_rows |= *may_violate || changes_case(shadowed, parsed);
-    shadowed.checked_swap_end = *end;
+    shadowed.shadow.checked_end = *end;
     return {};
 }
 
@@ -213,7 +214,7 @@ result<> ddl_follower::complete_effects(statement& parsed) const {
     if (table == nullptr) return {};
     // The catalog was ahead, and no longer had the constraint that an earlier swap had to meet.
     if ((parsed.drops_constraint || changes_columns(parsed)) &&
-        statement_place(task_) < table->checked_swap_end)
+        statement_place(task_) < table->shadow.checked_end)
         parsed.effect = row_effect::replaces_rows;
     if (shadowed != nullptr) {
         if (auto checked = check_constraints(*shadowed, parsed); !checked) return checked;
@@ -301,7 +302,7 @@ result<> ddl_follower::rebuild(const statement& parsed) {
 
 // The table need not be captured, because an edit of the option `tables` may capture it later.
 void ddl_follower::keep_rules(const table_state& former, const table_name& name) {
-    const bool is_clear = former.relation && former.hidden_columns.empty();
+    const bool is_clear = former.relation && former.rules.hidden_columns.empty();
     if (!task_.settings.has_column_rules() || former.name == name) return;
     if (is_clear && task_.settings.events.columns.included.empty()) return;
     if (!task_.settings.captures(name) && task_.tables.find_known(former.name) == nullptr) return;
@@ -315,7 +316,7 @@ void ddl_follower::add_unannounced(table_state& table, const table_definition& d
                                                                    : read_kind::definition);
     // A rename that the source has missed must not reveal a column.
     for (const auto& [name, former] : task_.tables.all()) {
-        if (name == table.name || !former.is_present || former.hidden_columns.empty() ||
+        if (name == table.name || !former.is_present || former.rules.hidden_columns.empty() ||
             !resembles(definition, former))
             continue;
         guess_rules(former, table);
@@ -346,7 +347,7 @@ void ddl_follower::hide_copied_columns(table_state& table, const table_definitio
 // A new table may be the restored copy of another one, or may only have the name of such a copy.
 void ddl_follower::note_kept_rules(const table_state& table) {
     if (!has_own_rules(table)) return;
-    for (const auto& each : table.table_aliases) {
+    for (const auto& each : table.rules.table_aliases) {
         if (task_.tables.find(each) == nullptr) continue;
         task_.note_doubt("the new table " + table.name.text() + " gets the column rules of " +
                          each.text() + ", because an earlier table of its name had them");
@@ -358,7 +359,7 @@ void ddl_follower::note_clear_values(const table_state& table, const std::string
                                      const cdc::column_name& renamed) {
     const auto& rules = task_.settings.events.columns;
     const table_state next = {.name = {renamed.schema, renamed.table}};
-    if (!table.has_records && !table.was_truncated) return;
+    if (!table.topic.has_records && !table.topic.was_truncated) return;
     if (shown_of(rules, table, column) <= shown_of(rules, next, renamed.column)) return;
     task_.note_doubt("a rule hides " + next.name.text() + "." + renamed.column +
                      ", but earlier records have its values in clear as " + table.name.text() +
@@ -386,8 +387,8 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
     const auto* model = parsed.model ? task_.tables.find_known(*parsed.model) : nullptr;
     if (auto* shadowed = task_.tables.find_shadowed(name)) {
         const bool is_copy = !parsed.may_exist && (!parsed.model || model == shadowed);
-        shadowed->safe_shadow = is_copy ? name.table : "";
-        if (!parsed.may_exist) shadowed->shadow_columns.clear();
+        shadowed->shadow.safe_name = is_copy ? name.table : "";
+        if (!parsed.may_exist) shadowed->shadow.columns.clear();
         task_.tables.note_change(*shadowed);
     }
     if (!task_.settings.captures(name)) {
@@ -398,14 +399,15 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
     // All rows of a new table are in the stream.
     if (!table.is_present || !parsed.may_exist) {
         // A takeover has assumed records for each table of the catalog, which is ahead.
-        if (table.is_present && !table.definition && !parsed.may_replace) table.has_records = false;
+        if (table.is_present && !table.definition && !parsed.may_replace)
+            table.topic.has_records = false;
         events_.renew(table, read_kind::definition);
         table.ddl.is_created = true;
         table.engine = model != nullptr ? model->engine : parsed.engine;
         // The server has not restarted since it began this file.
-        if (task_.origin.file == task_.facts.end.file) std::erase(task_.stored.emptied, name);
+        if (task_.origin.file == task_.facts.end.file) std::erase(task_.stored.stale_tables, name);
         if (model == nullptr) note_kept_rules(table);
-        table.hidden_columns.clear();
+        table.rules.hidden_columns.clear();
         if (model != nullptr) keep_rules(*model, name);
     } else if (model != nullptr && model != &table && !table.definition &&
                task_.settings.has_column_rules()) {
@@ -444,15 +446,15 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
         task_.tables.note_change(*ruled);
     }
     if (shadowed != nullptr) {
-        if (shadowed->shadow_columns.empty())
-            shadowed->shadow_columns = followed_columns(*shadowed);
-        expect_columns(shadowed->shadow_columns, parsed);
+        if (shadowed->shadow.columns.empty())
+            shadowed->shadow.columns = followed_columns(*shadowed);
+        expect_columns(shadowed->shadow.columns, parsed);
         // These tools copy with INSERT IGNORE.
         auto lenient = parsed;
         lenient.is_strict = false;
         if (parsed.may_drop_rows || parsed.effect == row_effect::replaces_rows ||
             renews_keys(*shadowed, key_of(*shadowed), lenient))
-            shadowed->safe_shadow.clear();
+            shadowed->shadow.safe_name.clear();
         task_.tables.note_change(*shadowed);
     }
     if (table == nullptr) {
@@ -462,7 +464,7 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
     }
     follow_column_names(*table, parsed);
     // The table may now get rows that do not fit a shadow that was created earlier.
-    table->safe_shadow.clear();
+    table->shadow.safe_name.clear();
     // The next definition does not show a type that the key had in between.
     const auto key = key_of(*table);
     const bool hides_key_type =
@@ -510,9 +512,9 @@ void ddl_follower::check_origin(table_state& table, const table_state& former,
         table.ddl.expected_columns = former.ddl.expected_columns;
     } else if (hides_columns(task_.settings.events.columns, task_.tables.all())) {
         if (has_own_rules(former)) {
-            std::ranges::copy(std::views::keys(former.hidden_columns),
+            std::ranges::copy(std::views::keys(former.rules.hidden_columns),
                               std::back_inserter(expected));
-            std::ranges::copy(former.clear_columns, std::back_inserter(expected));
+            std::ranges::copy(former.rules.clear_columns, std::back_inserter(expected));
         }
         if (expected.empty())
             events_.note_unknown_origin(
@@ -529,17 +531,17 @@ void ddl_follower::take_name(const table_name& name, const table_state& former) 
     if (table.is_present && former.name == name) return note_altered(table, row_effect::none, "");
     auto expected = followed_columns(table);
     if (task_.tables.find_shadowed(former.name) == &table) {
-        std::ranges::copy(std::exchange(table.shadow_columns, {}), std::back_inserter(expected));
+        std::ranges::copy(std::exchange(table.shadow.columns, {}), std::back_inserter(expected));
         check_origin(table, former, std::move(expected));
-        if (!former.table_aliases.empty()) {
-            table.hidden_columns = former.hidden_columns;
+        if (!former.rules.table_aliases.empty()) {
+            table.rules.hidden_columns = former.rules.hidden_columns;
             inherit_names(former, table);
         }
         table.ddl.has_unknown_columns = true;
         const bool may_lack_rows = may_differ(task_, std::exchange(table.engine, {}));
         // The next definition does not show what an earlier swap has narrowed.
         const bool follows_swap = std::exchange(table.ddl.is_swapped, true);
-        const auto effect = std::exchange(table.safe_shadow, {}) == former.name.table &&
+        const auto effect = std::exchange(table.shadow.safe_name, {}) == former.name.table &&
                                     !follows_swap && !may_lack_rows
                                 ? row_effect::changes_values
                                 : row_effect::replaces_rows;

@@ -29,7 +29,7 @@ bool has_own_rule(const cdc::relation& table, const cdc::column& column,
 }
 
 bool is_clear(const table_state& table, std::string_view column) {
-    return std::ranges::count(table.clear_columns, base::unicode_lower(column)) > 0;
+    return std::ranges::count(table.rules.clear_columns, base::unicode_lower(column)) > 0;
 }
 
 bool has_name(std::span<const std::string> names, std::string_view name) {
@@ -50,13 +50,13 @@ std::string key_column_text(const cdc::relation& table, const cdc::column& colum
 
 void note_renamed_columns(table_state& table,
                           std::span<const std::pair<std::string, std::string>> renames) {
-    const auto before = table.column_aliases;
+    const auto before = table.rules.column_aliases;
     for (const auto& [former, name] : renames) {
         auto names = before.contains(base::unicode_lower(former))
                          ? before.at(base::unicode_lower(former))
                          : std::vector<std::string>();
         names.push_back(former);
-        auto& aliases = table.column_aliases[base::unicode_lower(name)];
+        auto& aliases = table.rules.column_aliases[base::unicode_lower(name)];
         for (auto& each : names) {
             if (std::ranges::count(aliases, each) == 0) aliases.push_back(std::move(each));
         }
@@ -64,33 +64,34 @@ void note_renamed_columns(table_state& table,
 }
 
 void inherit_names(const table_state& former, table_state& table) {
-    auto names = former.table_aliases;
+    auto names = former.rules.table_aliases;
     names.push_back(former.name);
     for (auto& each : names) {
-        if (each != table.name && std::ranges::count(table.table_aliases, each) == 0)
-            table.table_aliases.push_back(std::move(each));
+        if (each != table.name && std::ranges::count(table.rules.table_aliases, each) == 0)
+            table.rules.table_aliases.push_back(std::move(each));
     }
-    for (const auto& [column, aliases] : former.column_aliases) {
+    for (const auto& [column, aliases] : former.rules.column_aliases) {
         for (const auto& each : aliases)
             note_renamed_columns(table, {{std::pair(each, column)}});
     }
 }
 
 void pass_rules(const table_state& former, table_state& table) {
-    if (!former.hidden_columns.empty()) {
-        table.hidden_columns = former.hidden_columns;
-        table.clear_columns = former.clear_columns;
+    if (!former.rules.hidden_columns.empty()) {
+        table.rules.hidden_columns = former.rules.hidden_columns;
+        table.rules.clear_columns = former.rules.clear_columns;
     }
     inherit_names(former, table);
 }
 
 void guess_rules(const table_state& former, table_state& table) {
-    if (table.hidden_columns.empty()) return pass_rules(former, table);
-    for (const auto& [name, shown] : former.hidden_columns) {
-        auto& known = table.hidden_columns.try_emplace(name, shown).first->second;
+    if (table.rules.hidden_columns.empty()) return pass_rules(former, table);
+    for (const auto& [name, shown] : former.rules.hidden_columns) {
+        auto& known = table.rules.hidden_columns.try_emplace(name, shown).first->second;
         known = std::min(known, shown);
     }
-    std::erase_if(table.clear_columns, [&](const auto& each) { return !is_clear(former, each); });
+    std::erase_if(table.rules.clear_columns,
+                  [&](const auto& each) { return !is_clear(former, each); });
     inherit_names(former, table);
 }
 
@@ -127,20 +128,22 @@ std::string unexpected_columns(const table_state& table, const table_definition&
 bool resembles(const table_definition& definition, const table_state& former) {
     const auto is_there = [&](const std::string& each) { return has_column(definition, each); };
     const auto hidden = columns_with_own_rules(former);
-    if (definition.columns.size() != former.clear_columns.size() + hidden.size()) return false;
-    if (!former.clear_columns.empty()) return std::ranges::all_of(former.clear_columns, is_there);
+    if (definition.columns.size() != former.rules.clear_columns.size() + hidden.size())
+        return false;
+    if (!former.rules.clear_columns.empty())
+        return std::ranges::all_of(former.rules.clear_columns, is_there);
     // If all columns are hidden, their number alone would fit unrelated tables.
     return std::ranges::count_if(hidden, is_there) >= std::ssize(hidden) / 2;
 }
 
 std::string inherit_rules(table_state& table, const table_definition& next) {
     std::vector<std::pair<std::string, std::string>> guesses;
-    for (const auto& [hidden, shown] : table.hidden_columns) {
+    for (const auto& [hidden, shown] : table.rules.hidden_columns) {
         if (is_clear(table, hidden) || has_column(next, hidden)) continue;
         for (const auto& each : next.columns) {
-            const auto known = table.hidden_columns.find(each.name);
+            const auto known = table.rules.hidden_columns.find(each.name);
             if (!is_clear(table, each.name) &&
-                (known == table.hidden_columns.end() || known->second > shown))
+                (known == table.rules.hidden_columns.end() || known->second > shown))
                 guesses.emplace_back(hidden, each.name);
         }
     }
@@ -172,7 +175,7 @@ const cdc::column_change* effective_change(const cdc::table_schema& schema, std:
 
 std::vector<std::string> columns_with_own_rules(const table_state& table) {
     std::vector<std::string> out;
-    for (const auto& [name, shown] : table.hidden_columns) {
+    for (const auto& [name, shown] : table.rules.hidden_columns) {
         if (!is_clear(table, name)) out.push_back(name);
     }
     return out;
@@ -194,24 +197,24 @@ bool hides_columns(const cdc::column_rules& rules,
 }
 
 void note_hidden_columns(table_state& table, const cdc::column_rules& rules) {
-    table.hidden_columns.clear();
-    table.clear_columns.clear();
+    table.rules.hidden_columns.clear();
+    table.rules.clear_columns.clear();
     for (const auto& each : table.relation->columns) {
         const auto shown = shown_characters(rules, *table.relation, each);
-        if (shown != all_characters) table.hidden_columns[each.name] = shown;
+        if (shown != all_characters) table.rules.hidden_columns[each.name] = shown;
         if (shown > 0 && !has_own_rule(*table.relation, each, rules, scope::database))
-            table.clear_columns.push_back(base::unicode_lower(each.name));
+            table.rules.clear_columns.push_back(base::unicode_lower(each.name));
     }
-    if (table.hidden_columns.empty()) table.clear_columns.clear();
+    if (table.rules.hidden_columns.empty()) table.rules.clear_columns.clear();
 }
 
 void add_aliases(const table_state& table, cdc::relation& into) {
-    auto tables = table.table_aliases;
+    auto tables = table.rules.table_aliases;
     tables.push_back(table.name);
     for (auto& column : into.columns) {
-        const auto found = table.column_aliases.find(base::unicode_lower(column.name));
+        const auto found = table.rules.column_aliases.find(base::unicode_lower(column.name));
         auto names =
-            found == table.column_aliases.end() ? std::vector<std::string>() : found->second;
+            found == table.rules.column_aliases.end() ? std::vector<std::string>() : found->second;
         names.push_back(column.name);
         for (const auto& each : tables) {
             for (const auto& name : names)
@@ -239,7 +242,7 @@ bool may_have_replaced(const table_state& former, const table_state& table,
     if (&former == &table) return false;
     const auto is_shown = [&](const std::string& name) {
         return has_column(now, name) &&
-               shown_of(rules, table, name) > former.hidden_columns.at(name);
+               shown_of(rules, table, name) > former.rules.hidden_columns.at(name);
     };
     const auto was_there = [&](const column_definition& each) {
         return !former.definition || has_column(*former.definition, each.name);
@@ -322,7 +325,7 @@ cdc::relation known_columns(const table_state& table) {
         out.columns.push_back({each.name});
     for (const auto& each : table.former_columns)
         out.columns.push_back({each});
-    for (const auto& [name, shown] : table.hidden_columns)
+    for (const auto& [name, shown] : table.rules.hidden_columns)
         out.columns.push_back({name});
     add_aliases(table, out);
     return out;

@@ -149,7 +149,7 @@ bool modifies_key(const table_state& table, key_columns key, const statement& pa
 // server also clips values, and definitions show the limits of only three kinds.
 bool renews_keys(const table_state& table, key_columns key, const statement& parsed) {
     using enum column_kind;
-    if (parsed.renumbers && table.key_values.has_zero) return true;
+    if (parsed.renumbers && table.topic.key_values.has_zero) return true;
     return std::ranges::any_of(key, [&](std::size_t index) {
         const auto& column = table.definition->columns[index];
         const auto kind = column.kind;

@@ -80,7 +80,7 @@ void table_book::add_read(table_state& table, pending_read read) {
         if (!reads.empty() && reads.front().is_required()) {
             read.truncates |= reads.front().truncates;
             read.added_at = reads.front().added_at;
-            if (reads.front().kind == read_kind::initial && !table.has_records)
+            if (reads.front().kind == read_kind::initial && !table.topic.has_records)
                 read.kind = read_kind::initial;
             reads.erase(reads.begin());
         }

@@ -64,12 +64,12 @@ void table_events::adopt(table_state& table, const table_definition& definition,
     // A change may come before the first row of the load, and the table may be empty. A sink must
     // still notice the rows that its copy had before.
     begins_snapshot |=
-        !table.has_records && table.definition_count == 0 &&
+        !table.topic.has_records && table.topic.definition_count == 0 &&
         (table.ddl.is_created || std::ranges::any_of(table.reads, &pending_read::is_required));
     // follow_change() compares only the values of the table's own key.
     const bool has_other_values = table.definition && has_chosen_key(describe(table)) &&
                                   !keeps_columns(table, key_of(table), definition);
-    const auto former_key = table.key_digest;
+    const auto former_key = table.topic.key_digest;
     const auto tolerated = std::max(table.unexplained_changes, unexplained_changes_max);
     if (table.definition) follow_change(table, definition);
     if (const auto guesses = inherit_rules(table, definition); !guesses.empty())
@@ -94,13 +94,13 @@ void table_events::adopt(table_state& table, const table_definition& definition,
     if (std::erase_if(task_.rule_problems, is_used) > 0) task_.tables.note_status(table);
     check_fields(table, *table.relation);
     const auto& schema = task_.writer->schema_of(*table.relation);
-    std::tie(table.row_digest, table.key_digest) =
+    std::tie(table.topic.row_digest, table.topic.key_digest) =
         option_digests(*table.relation, schema, task_.settings);
     note_route(table, *table.relation);
     follow_left_topic(table);
     task_.tables.note_change(table);
-    const bool has_other_form = !former_key.empty() && former_key != table.key_digest;
-    if (table.has_records && (has_other_form || has_other_values)) {
+    const bool has_other_form = !former_key.empty() && former_key != table.topic.key_digest;
+    if (table.topic.has_records && (has_other_form || has_other_values)) {
         if (table.unexplained_changes > tolerated)
             note_difference(table, "keeps changing its key without a statement in the binlog",
                             true);
@@ -131,22 +131,23 @@ void table_events::check_fields(table_state& table, const cdc::relation& relatio
 
 bool table_events::note_route(table_state& table, const cdc::relation& relation) const {
     const auto& options = task_.settings.events;
-    const auto former =
-        std::exchange(table.filter_steps, steps_.of_topic(topic_of(relation, options)).filters);
-    bool lacks_deletes = table.has_records && std::ranges::any_of(former, [&](const auto& each) {
-                             return std::ranges::count(table.filter_steps, each) == 0;
-                         });
+    const auto former = std::exchange(table.topic.filter_steps,
+                                      steps_.of_topic(topic_of(relation, options)).filters);
+    bool lacks_deletes =
+        table.topic.has_records && std::ranges::any_of(former, [&](const auto& each) {
+            return std::ranges::count(table.topic.filter_steps, each) == 0;
+        });
     auto now = destination_of(relation, options);
-    if (table.destinations.empty() || table.destinations.back() != now) {
-        lacks_deletes |= std::erase(table.destinations, now) > 0;
-        table.destinations.push_back(std::move(now));
+    if (table.topic.destinations.empty() || table.topic.destinations.back() != now) {
+        lacks_deletes |= std::erase(table.topic.destinations, now) > 0;
+        table.topic.destinations.push_back(std::move(now));
     }
     return lacks_deletes;
 }
 
 void table_events::note_left_topic(const table_state& table) {
-    if (table.is_present || !table.has_records || table.destinations.empty()) return;
-    const auto& last = table.destinations.back();
+    if (table.is_present || !table.topic.has_records || table.topic.destinations.empty()) return;
+    const auto& last = table.topic.destinations.back();
     left_topics_.emplace(last.substr(0, last.find(' ')), table.name);
 }
 
@@ -157,8 +158,8 @@ void table_events::follow_left_topic(table_state& table) {
         topic_of({.schema = table.name.database, .table = table.name.table}, options);
     while (const auto left = left_topics_.extract(topic)) {
         auto& former = task_.tables.entry(left.mapped());
-        if (former.is_present || former.destinations.empty()) continue;
-        former.destinations.pop_back();
+        if (former.is_present || former.topic.destinations.empty()) continue;
+        former.topic.destinations.pop_back();
         task_.tables.note_change(former);
         // So that its next truncate event is written, even if it has no rows itself.
         note_first_record(table);
@@ -182,7 +183,7 @@ void table_events::follow_left_topics() {
 }
 
 void table_events::note_first_record(table_state& table) {
-    table.has_records = true;
+    table.topic.has_records = true;
     task_.tables.note_change(table);
 }
 
@@ -205,13 +206,13 @@ void table_events::check_key(table_state& table, std::size_t column, std::string
     const auto& definition = table.definition->columns[column];
     auto cause = ambiguity_of(definition, value, options);
     if (const auto flag = key_flag_of(definition, value, options);
-        flag != nullptr && !(table.key_values.*flag)) {
-        table.key_values.*flag = true;
+        flag != nullptr && !(table.topic.key_values.*flag)) {
+        table.topic.key_values.*flag = true;
         task_.tables.note_change(table);
-        if (table.key_values.has_epoch && table.key_values.has_zero_date)
+        if (table.topic.key_values.has_epoch && table.topic.key_values.has_zero_date)
             cause = "both 0000-00-00 and 1970-01-01; correct the dates, or set format = \"exact\"";
     }
-    if (cause.empty() || table.has_extra_rows) return;
+    if (cause.empty() || table.topic.has_extra_rows) return;
     note_difference(
         table, "may have two rows with one record key, because its key has " + std::string(cause),
         true);
@@ -223,7 +224,7 @@ void table_events::write_definition(table_state& table, const std::string& json,
     if (begins_snapshot) place.snapshot = cdc::snapshot_marker::yes;
     const auto& origin = task_.stored.origin;
     const auto id = table.name.text() + "@" + origin + "#" + std::to_string(table.id) + "." +
-                    std::to_string(++table.definition_count);
+                    std::to_string(++table.topic.definition_count);
     task_.writer->definition(describe(table), {.id = id, .json = json, .origin = origin}, place);
     table.written_definition = json;
     task_.tables.note_change(table);
@@ -244,30 +245,31 @@ bool table_events::check_truncate(table_state& table) {
 }
 
 void table_events::truncate(table_state& table) {
-    if (table.has_records && task_.settings.events.format == cdc::event_format::flat)
+    if (table.topic.has_records && task_.settings.events.format == cdc::event_format::flat)
         return note_difference(table, "needs a truncate event, which format = \"flat\" lacks",
                                true);
-    if (table.has_records) {
+    if (table.topic.has_records) {
         task_.writer->truncate(describe(table), task_.place());
         if (!check_truncate(table)) return;
     }
-    table.skipped = 0;
-    table.was_truncated |= table.has_records;
-    table.has_records = table.has_changes = false;
+    table.topic.skipped = 0;
+    table.topic.was_truncated |= table.topic.has_records;
+    table.topic.has_records = table.topic.has_changes = false;
     end_difference(table);
 }
 
 void table_events::end_difference(table_state& table) {
-    table.key_values.has_zero_date = table.key_values.has_epoch = table.has_extra_rows = false;
-    table.difference.clear();
+    table.topic.key_values.has_zero_date = table.topic.key_values.has_epoch =
+        table.topic.has_extra_rows = false;
+    table.topic.difference.clear();
     task_.tables.note_status(table);
 }
 
 void table_events::note_difference(table_state& table, std::string reason, bool has_extra_rows) {
-    if (!table.difference.empty() && (table.has_extra_rows || !has_extra_rows)) return;
+    if (!table.topic.difference.empty() && (table.topic.has_extra_rows || !has_extra_rows)) return;
     task_.host.warn("table " + table.name.text() + " " + reason);
-    table.difference = std::move(reason);
-    table.has_extra_rows = has_extra_rows;
+    table.topic.difference = std::move(reason);
+    table.topic.has_extra_rows = has_extra_rows;
     task_.tables.note_status(table);
 }
 
@@ -281,27 +283,25 @@ void table_events::renew(table_state& table, read_kind read) {
     if (settings.events.format == cdc::event_format::exact) {
         // Also if it is empty: without a truncate event, a sink takes the new id for a second
         // table.
-        table.has_records |= table.definition_count > 0;
+        table.topic.has_records |= table.topic.definition_count > 0;
         truncate(table);
-    } else if (table.has_records) {
+    } else if (table.topic.has_records) {
         note_difference(
             table,
             "was replaced, or not captured for a while, and its topic keeps the earlier rows",
             true);
     }
+    const auto& topic = table.topic;
     table = {.name = table.name,
              .id = ++task_.stored.last_table_id,
              .ddl = {.may_be_unlogged = table.ddl.may_be_unlogged},
-             .column_aliases = table.column_aliases,
-             .table_aliases = table.table_aliases,
-             .hidden_columns = table.hidden_columns,
-             .clear_columns = table.clear_columns,
-             .has_records = table.has_records,
-             .has_changes = table.has_changes,
-             .destinations = table.destinations,
-             .difference = table.difference,
-             .has_extra_rows = table.has_extra_rows,
-             .was_truncated = table.was_truncated,
+             .rules = table.rules,
+             .topic = {.has_records = topic.has_records,
+                       .has_changes = topic.has_changes,
+                       .was_truncated = topic.was_truncated,
+                       .destinations = topic.destinations,
+                       .difference = topic.difference,
+                       .has_extra_rows = topic.has_extra_rows},
              .epoch = table.epoch};
     task_.tables.add_read(table, {read});
 }
@@ -336,14 +336,14 @@ void table_events::repair(table_state& table, row_effect effect, const std::stri
 
 // The stream ignores the filter, and a row that an earlier read has matched may match no more.
 void table_events::note_skipped_rows(table_state& table) {
-    if (!table.has_records || task_.settings.snapshot.filter_of(table.name).empty()) return;
-    table.has_skipped_rows = true;
+    if (!table.topic.has_records || task_.settings.snapshot.filter_of(table.name).empty()) return;
+    table.topic.has_skipped_rows = true;
     task_.tables.note_status(table);
 }
 
 void table_events::note_whole_read(table_state& table) {
-    table.filter_digest = task_.settings.snapshot.filter_digest(table.name);
-    if (table.filter_digest.empty() && std::exchange(table.has_skipped_rows, false))
+    table.topic.filter_digest = task_.settings.snapshot.filter_digest(table.name);
+    if (table.topic.filter_digest.empty() && std::exchange(table.topic.has_skipped_rows, false))
         task_.tables.note_status(table);
 }
 
@@ -352,7 +352,7 @@ void table_events::read_again(table_state& table, row_effect effect, const std::
     const bool is_being_read = !table.reads.empty() && table.reads.front().is_required();
     const bool is_keyless = table.definition && table.definition->key.empty();
     const bool leaves_rows =
-        table.has_records && (effect == row_effect::replaces_rows || is_keyless);
+        table.topic.has_records && (effect == row_effect::replaces_rows || is_keyless);
     if (!is_being_read && (!settings.snapshot.repairs || !settings.snapshot.reads(table.name)))
         return note_difference(table,
                                reason + ", and the snapshot options do not allow reading it again",
@@ -370,7 +370,7 @@ void table_events::reload(table_state& table, const std::string& reason) {
     note_skipped_rows(table);
     if (options.format != cdc::event_format::flat && !options.skipped.contains('t'))
         truncate(table);
-    else if (table.has_records)
+    else if (table.topic.has_records)
         note_difference(table, reason + ", and its topic may keep deleted rows", true);
     // The lost changes may include DDL.
     table.ddl.note_unknown_change();
@@ -392,8 +392,8 @@ void table_events::note_activity(table_state& table, const cdc::table_activity& 
                             "to \"skip\"",
                         false);
     }
-    if ((activity.skipped & ~table.skipped) == 0) return;
-    table.skipped |= activity.skipped;
+    if ((activity.skipped & ~table.topic.skipped) == 0) return;
+    table.topic.skipped |= activity.skipped;
     task_.tables.note_change(table);
 }
 
@@ -421,19 +421,19 @@ void table_events::note_flaws(table_state& table, const row_flaws& flaws) {
 
 void table_events::follow_filter(table_state& table) {
     auto filter = task_.settings.snapshot.filter_digest(table.name);
-    if (filter == table.filter_digest) return;
+    if (filter == table.topic.filter_digest) return;
     const auto is_repair = [](const pending_read& each) { return each.kind == read_kind::repair; };
     // The repair's truncate event may have come already. An added table has no definition yet.
     if (!filter.empty() && table.definition && std::ranges::any_of(table.reads, is_repair)) {
-        table.has_skipped_rows = true;
+        table.topic.has_skipped_rows = true;
         task_.tables.note_status(table);
     }
-    if (!table.filter_digest.empty()) {
-        table.filter_digest.clear();
+    if (!table.topic.filter_digest.empty()) {
+        table.topic.filter_digest.clear();
         read_again(table, row_effect::changes_values, "was read with another snapshot.filter");
     } else if (!table.reads.empty() && !table.reads.front().after.empty()) {
         // The rest of this read has the filter.
-        table.filter_digest = std::move(filter);
+        table.topic.filter_digest = std::move(filter);
         task_.tables.note_change(table);
     }
 }
@@ -441,27 +441,27 @@ void table_events::follow_filter(table_state& table) {
 void table_events::follow_options(table_state& table) {
     const auto& settings = task_.settings;
     follow_filter(table);
-    auto resumed = table.skipped;
+    auto resumed = table.topic.skipped;
     for (const char each : settings.events.skipped)
         resumed &= ~cdc::operation_bit(each);
     if (settings.events.format == cdc::event_format::flat) resumed &= ~cdc::operation_bit('t');
-    table.skipped &= ~resumed;
+    table.topic.skipped &= ~resumed;
     const bool keeps_rows = (resumed & (cdc::operation_bit('d') | cdc::operation_bit('t'))) != 0;
     if (resumed != 0)
         repair(table, keeps_rows ? row_effect::replaces_rows : row_effect::changes_values,
                "has had changes that skipped.operations left out");
-    if (table.row_digest.empty()) return;
+    if (table.topic.row_digest.empty()) return;
     const auto relation = describe(table);
     check_fields(table, relation);
     const auto [row, key] = option_digests(relation, task_.writer->schema_of(relation), settings);
-    if (row == table.row_digest && key == table.key_digest) return;
+    if (row == table.topic.row_digest && key == table.topic.key_digest) return;
     const bool lacks_deletes = note_route(table, relation);
-    const bool has_other_keys = std::exchange(table.key_digest, key) != key;
+    const bool has_other_keys = std::exchange(table.topic.key_digest, key) != key;
     const auto effect =
         lacks_deletes || has_other_keys ? row_effect::replaces_rows : row_effect::changes_values;
     // The former topic may have rows although the last one has none.
-    table.has_records |= lacks_deletes;
-    table.row_digest = row;
+    table.topic.has_records |= lacks_deletes;
+    table.topic.row_digest = row;
     repair(table, effect, "has records that were written with other options");
 }
 

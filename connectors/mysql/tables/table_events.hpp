@@ -20,7 +20,7 @@ class table_events {
                bool begins_snapshot = false);
     // Before each row of the adopted definition.
     void before_row(table_state& table, std::span<const cdc::cell> after) {
-        if (!table.has_records) note_first_record(table);
+        if (!table.topic.has_records) note_first_record(table);
         if (after.empty()) return;
         if (!table.required_dates.empty()) check_dates(table, after);
         for (const auto index : table.record_key) {

@@ -54,6 +54,42 @@ struct key_marks {
     bool has_epoch = false;  // 1970-01-01
 };
 
+// The names by which column rules match a table, and the columns that they have hidden.
+struct rule_marks {
+    // Earlier names.
+    std::map<std::string, std::vector<std::string>> column_aliases = {};
+    std::vector<table_name> table_aliases = {};
+    std::map<std::string, std::uint32_t> hidden_columns = {};  // with their shown_characters()
+    // In lower case; empty if none is hidden. A truncate rule for all tables does not count here.
+    std::vector<std::string> clear_columns = {};
+};
+
+// What a table's topic has, and under which options it was written.
+struct topic_state {
+    bool has_records = false;            // since its last truncate event
+    bool has_changes = false;            // streamed ones are among them
+    bool was_truncated = false;          // it has rows before a truncate event
+    std::uint32_t definition_count = 0;  // of definition events
+    key_marks key_values = {};
+    std::string row_digest = {};  // of the options that shape the records
+    std::string key_digest = {};
+    std::vector<std::string> destinations = {};  // of the records; the present one is last
+    std::vector<std::string> filter_steps = {};  // the steps of `smt` that may have dropped some
+    std::uint32_t skipped = 0;                   // the cdc::operation_bit of each that it lacks
+    std::string filter_digest = {};              // of the snapshot.filter of the last read
+    bool has_skipped_rows = false;               // a repair may have left out rows that it had
+    std::string difference = {};  // why it differs from the table; continues "table NAME "
+    bool has_extra_rows = false;  // only a truncate event removes the difference
+};
+
+// The table that an online schema change prepares as a replacement.
+struct shadow_state {
+    std::string safe_name = {};             // empty unless it is known to keep all rows
+    std::vector<std::string> columns = {};  // expected of it after its ALTER
+    // The end of the binlog when the catalog showed no constraint that a swap may violate.
+    binlog_place checked_end = {};
+};
+
 struct table_state {
     table_name name;
     bool is_present = true;   // otherwise it is gone, or no longer captured
@@ -64,38 +100,17 @@ struct table_state {
     std::map<std::string, std::int16_t> numbers = {};  // by the columns' names in lower case
     std::int16_t last_number = 0;
     std::vector<std::string> former_columns = {};  // in lower case
-    // Earlier names, by which column rules still match.
-    std::map<std::string, std::vector<std::string>> column_aliases = {};
-    std::vector<table_name> table_aliases = {};
-    std::map<std::string, std::uint32_t> hidden_columns = {};  // with their shown_characters()
-    // In lower case; empty if none is hidden. A truncate rule for all tables does not count here.
-    std::vector<std::string> clear_columns = {};
+    rule_marks rules = {};
     std::vector<cascading_key> foreign_keys = {};
     // This table and its ancestors, as far as the user may not read their foreign keys.
     std::vector<table_name> unread_keys = {};
     std::vector<std::string> invalid_dates = {};    // NOT NULL columns that had one
     std::vector<std::string> virtual_columns = {};  // those that were reported on a replica
-    std::string safe_shadow = {};  // the table of an online schema change that keeps all rows
-    std::vector<std::string> shadow_columns = {};  // expected of such a table after its ALTER
-    key_marks key_values = {};
-    bool has_records = false;     // since its last truncate event
-    bool has_changes = false;     // streamed ones are among them
-    std::string row_digest = {};  // of the options that shape its records
-    std::string key_digest = {};
-    std::vector<std::string> destinations = {};  // of its records; the present one is last
-    std::vector<std::string> filter_steps = {};  // the steps of `smt` that may have dropped some
-    std::uint32_t skipped = 0;             // the cdc::operation_bit of each that its topic lacks
-    std::string filter_digest = {};        // of the snapshot.filter of its last read
-    bool has_skipped_rows = false;         // a repair may have left out rows that its topic had
-    std::uint32_t definition_count = 0;    // of definition events
-    std::string difference = {};           // why its topic differs from it; continues "table NAME "
-    bool has_extra_rows = false;           // only a truncate event removes the difference
+    shadow_state shadow = {};
+    topic_state topic = {};
     std::vector<pending_read> reads = {};  // in order
-    bool was_truncated = false;            // its topic has rows before a truncate event
     // The end of the binlog when a REPAIR TABLE was ignored, because the catalog showed InnoDB.
     binlog_place ignored_repair_end = {};
-    // The end of the binlog when the catalog showed no constraint that a swap may violate.
-    binlog_place checked_swap_end = {};
     std::string engine = {};  // in lower case; empty if it is unknown
 
     // The others are not stored.
@@ -117,8 +132,9 @@ struct table_state {
     }
     // An absent table is stored while it has records, column rules or cascading keys.
     bool is_needed() const {
-        return is_present || has_records || was_truncated || definition_count > 0 ||
-               !hidden_columns.empty() || !table_aliases.empty() || !foreign_keys.empty();
+        return is_present || topic.has_records || topic.was_truncated ||
+               topic.definition_count > 0 || !rules.hidden_columns.empty() ||
+               !rules.table_aliases.empty() || !foreign_keys.empty();
     }
 };
 

@@ -146,10 +146,14 @@ TEST(mysql_position, is_read_as_it_was_written) {
             table_definition{
                 {{"e", column_kind::enumeration, 0, 0, false, false, "latin1", {"x"}, "x"}}, {0}},
         .numbers = {{"e", 2}},
-        .column_aliases = {{"e", {"f"}}},
-        .table_aliases = {{"a", "d"}},
-        .difference = "differs",
-        .reads = {{read_kind::paused, "e = 'x'", {"_latin1 x'e9'"}, true}}};
+        .rules = {.column_aliases = {{"e", {"f"}}},
+                  .table_aliases = {{"a", "d"}},
+                  .hidden_columns = {{"g", 3}},
+                  .clear_columns = {"e"}},
+        .shadow = {.safe_name = "_c_gho", .columns = {"e"}, .checked_end = {2, 90}},
+        .topic = {.has_records = true, .destinations = {"t"}, .difference = "differs"},
+        .reads = {{read_kind::paused, "e = 'x'", {"_latin1 x'e9'"}, true}},
+        .ignored_repair_end = {3, 70}};
     const std::string texts[] = {offset_of(stream), partition_of(table.name), offset_of(table)};
     const weir_position stored[] = {{sdk::text(stream_partition), sdk::text(texts[0])},
                                     {sdk::text(R"({"source":"table-topics"})"), sdk::text("[]")},
@@ -160,6 +164,8 @@ TEST(mysql_position, is_read_as_it_was_written) {
     ASSERT_EQ(read.tables.size(), 1U);
     EXPECT_EQ(read.tables[0].name, table.name);
     EXPECT_EQ(read.tables[0].definition, table.definition);
+    EXPECT_EQ(read.tables[0].shadow.checked_end, table.shadow.checked_end);
+    EXPECT_EQ(read.tables[0].ignored_repair_end, table.ignored_repair_end);
     EXPECT_EQ(offset_of(read.tables[0]), texts[2]);
 }
 
