@@ -7,9 +7,9 @@ weir_connector(mysql OPTIONAL
   snapshot/row_query.cpp snapshot/window.cpp source/change_writer.cpp source/dialect.cpp
   source/stream_run.cpp tables/key_values.cpp values/binary_json.cpp values/cell_text.cpp
   values/charset.cpp values/packed.cpp values/relation_of.cpp
-  COLD binlog/statement.cpp binlog/table_map.cpp binlog/tokens.cpp server/catalog.cpp
-  server/charset_catalog.cpp server/column_type.cpp server/dsn.cpp server/replica_state.cpp
-  server/rival_watch.cpp server/server_facts.cpp snapshot/mariadb_view.cpp
+  COLD binlog/constraints.cpp binlog/statement.cpp binlog/table_map.cpp binlog/tokens.cpp
+  server/catalog.cpp server/charset_catalog.cpp server/column_type.cpp server/dsn.cpp
+  server/replica_state.cpp server/rival_watch.cpp server/server_facts.cpp snapshot/mariadb_view.cpp
   source/check.cpp source/findings.cpp source/late_changes.cpp source/missed_renames.cpp
   source/opening.cpp source/option_table.cpp source/options.cpp source/position.cpp
   source/read_requests.cpp source/resume.cpp source/source.cpp source/source_offsets.cpp

@@ -3,6 +3,7 @@
 #include "base/compress/compressor.hpp"
 #include "base/text/utf8.hpp"
 #include "connect/sdk/outcome.hpp"
+#include "connectors/mysql/binlog/constraints.hpp"
 #include "connectors/mysql/server/column_type.hpp"
 #include "connectors/mysql/server/dsn.hpp"
 #include "connectors/mysql/source/position.hpp"
@@ -33,6 +34,7 @@ void try_text(const std::string& text) {
     const token_reader tokens(text, text.size() % 2 == 0 ? 0 : ~std::uint64_t{0}, "db");
     (void)read_statement(tokens);
     (void)read_cascading_keys(tokens);
+    (void)read_constrained_columns(tokens);
     if (const auto column = parse_column_type(text); column && column->size <= 64)
         (void)parse_default(*column, text, default_form::value);
     (void)parse_dsn(text);

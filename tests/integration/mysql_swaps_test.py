@@ -247,8 +247,6 @@ def a_json_column_does_not_make_a_swap_truncate(shop):
     shop.start_copy()
     shop.expect("select id from shop.items", 1)
     shop.source("create table _items_gho like items; alter table _items_gho modify s varchar(20)")
-    # A swap during the source's queries of the catalog would count as doubtful.
-    shop.settle()
     shop.apply("items", SWAP, "alter table items add index(s); drop index s on items")
     shop.settle()
     assert not shop.events("items", "t")
@@ -328,6 +326,75 @@ def pt_osc_does_not_drop_a_row_without_a_parent(shop):
     shop.start_copy("parts")
     assert "`parts` was not altered" in run_pt_osc(shop, "parts", "add n int").stdout
     shop.apply("parts", "insert into parts values (3, 2)")
+
+
+@scenario
+def a_mask_covers_the_table_of_pt_osc_under_any_name(shop):
+    long_name = "u" * 60
+    for name in "users", long_name:
+        shop.source(f"""create table {name}(id int primary key, email text);
+            insert into {name} values (1, 'private')""")
+    shop.capture = {"columns.mask": ["shop.users.email", f"shop.{long_name}.email"]}
+    shop.run()
+    shop.await_events(long_name, 1)
+    for name, *options in [long_name], ["users", "--new-table-name=copy"]:
+        done = run_pt_osc(shop, name, "change email address text", "--no-check-alter",
+                          "--no-swap-tables", *options)
+        assert done.returncode == 0, done.stdout
+    shop.settle()
+    assert [each["after"]["address"] for each in shop.events("copy")] == ["****"]
+    assert "shop._u" not in shop.weir.page("/metrics") + shop.weir.log()
+
+
+@scenario
+def a_later_alter_does_not_hide_the_rows_that_a_swap_dropped(shop):
+    cases = {"a": ("modify n tinyint", "modify n int"), "b": ("modify n tinyint", "drop n"),
+             "c": ("modify m int not null", "modify m int")}
+    for name in cases:
+        shop.source(f"""create table {name}(id int primary key, n int unique, m int unique);
+            insert into {name}(id, n) values (1, 200), (2, 300)""")
+    shop.start_copy(*cases)
+    scripts = {name: swap(name, change, "id, n").split("insert")
+               for name, (change, _) in cases.items()}
+    shop.source("".join(prepare for prepare, _ in scripts.values()))
+    shop.settle()
+    shop.weir.stop()
+    for name, (_, later) in cases.items():
+        shop.source(f"insert {scripts[name][1]}; alter table {name} {later}")
+    shop.run()
+    for name in cases:
+        shop.expect(f"select id from shop.{name}", 1)
+
+
+@scenario
+@mysql_only
+def a_dropped_part_of_a_unique_key_is_added_again(shop):
+    shop.source("""create table items(id int primary key, a int, b int, unique(a, b));
+        insert into items values (1, 1, 1), (2, 1, 2)""")
+    shop.after_backlog(swap("items", "drop b", "id, a") + "; alter table items add b int", "items")
+
+
+@scenario
+@only_on("mariadb")
+def a_swap_leaves_a_json_column_out_of_its_copy(shop):
+    shop.source("""create table items(id int primary key, doc json not null);
+        insert into items values (1, '1')""")
+    shop.after_backlog(swap("items", "rename column doc to d", "id"), "items")
+
+
+@scenario
+def usual_migrations_swap_without_a_truncate_event(shop):
+    cases = {"a": "modify id bigint not null auto_increment, modify n bigint",
+             "b": "modify s varchar(3) not null", "c": "drop s", "d": "change s t text",
+             "e": "convert to character set utf8mb4"}
+    for name in cases:
+        shop.source(f"""create table {name}(id int auto_increment primary key, n int unique,
+            m int check (m > 0), s varchar(9)) charset latin1;
+            insert into {name} values (1, 1, 1, 'long text')""")
+    swaps = (f"{swap(name, change, 'id, n, m')}; drop index n on {name}"
+             for name, change in cases.items())
+    shop.after_backlog(";".join(swaps), *cases)
+    assert not [name for name in cases if shop.events(name, "t")]
 
 
 main()

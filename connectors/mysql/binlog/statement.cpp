@@ -67,12 +67,31 @@ void read_added_column(token_reader& tokens, statement& into) {
     }
 }
 
-void read_modified_column(token_reader& tokens, statement& into) {
-    into.sets_only_integers &= tokens.is("tinyint smallint mediumint int integer bigint serial");
+// In bytes; 0 if the next token is no integer type.
+std::uint32_t integer_size(const token_reader& tokens) {
+    constexpr std::pair<std::string_view, std::uint32_t> sizes[] = {{"tinyint", 1},
+                                                                    {"smallint", 2},
+                                                                    {"mediumint", 3},
+                                                                    {"int integer", 4},
+                                                                    {"bigint serial", 8}};
+    for (const auto& [names, size] : sizes) {
+        if (tokens.is(names)) return size;
+    }
+    return 0;
+}
+
+void read_modified_column(token_reader& tokens, std::string name, statement& into) {
+    if (const auto size = integer_size(tokens); size != 0)
+        into.integer_columns.push_back(
+            {.name = name,
+             .kind = column_kind::integer,
+             .size = size,
+             .is_unsigned = has_ahead(tokens, "unsigned zerofill serial"),
+             .is_nullable = !has_ahead(tokens, "not auto_increment serial key")});
+    into.modified_columns.push_back(std::move(name));
     into.sets_text_type |= tokens.is("tinytext text mediumtext long tinyblob blob mediumblob");
     into.renumbers |= has_ahead(tokens, "auto_increment serial");
-    into.may_drop_rows |=
-        has_ahead(tokens, "unique key serial check references json collate character charset");
+    into.may_drop_rows |= has_ahead(tokens, "unique key serial check references json");
     // The column may be part of the key.
     raise_effect(into,
                  clause_has(tokens, "as") ? row_effect::replaces_rows : row_effect::changes_values);
@@ -103,7 +122,6 @@ void read_add(token_reader& tokens, statement& into) {
 
 void read_drop(token_reader& tokens, statement& into) {
     if (tokens.is("partition system")) return raise_effect(into, row_effect::replaces_rows);
-    into.drops_constraint |= tokens.is("index key check constraint");
     if (tokens.accept("constraint foreign")) {
         tokens.accept("key");
         tokens.skip("if exists");
@@ -153,14 +171,12 @@ void read_alter_clause(token_reader& tokens, statement& into) {
     if (tokens.accept("change")) {
         tokens.accept("column");
         read_renamed_column(tokens, into);
-        into.modified_columns.push_back(into.renamed_columns.back().first);
-        return read_modified_column(tokens, into);
+        return read_modified_column(tokens, into.renamed_columns.back().first, into);
     }
     if (tokens.accept("modify")) {
         tokens.accept("column");
         tokens.skip("if exists");
-        into.modified_columns.push_back(tokens.take_column());
-        return read_modified_column(tokens, into);
+        return read_modified_column(tokens, tokens.take_column(), into);
     }
     // Rows whose value no new list has are deleted.
     if (tokens.accept("reorganize")) {
@@ -177,7 +193,7 @@ void read_alter_clause(token_reader& tokens, statement& into) {
     into.may_drop_rows |= has_ahead(tokens, "enforced");
     const bool converts = tokens.accept("convert");
     into.converts_text |= converts && tokens.is("to");
-    into.may_drop_rows |= converts || tokens.is("partition");
+    into.may_drop_rows |= tokens.is("partition");
     if (tokens.is("exchange truncate discard import repair") ||
         (converts && tokens.is("partition table"))) {
         raise_effect(into, row_effect::replaces_rows);
@@ -228,6 +244,19 @@ void read_index_table(token_reader& tokens, statement& into) {
     into.is = verb::alter;
 }
 
+// pt-online-schema-change copies changes to its table, which may have any name, by triggers.
+void read_copying_trigger(token_reader& tokens, statement& into) {
+    if (!tokens.find("trigger") || !tokens.accept("trigger")) return;
+    const auto name = tokens.take_table();
+    if (!name || !name->table.starts_with("pt_osc_") || !tokens.find("on")) return;
+    tokens.take();
+    into.model = tokens.take_table();
+    if (!tokens.find("from into")) return;
+    tokens.take();
+    add_table(tokens, into);
+    if (!into.tables.empty()) into.is = verb::alter;
+}
+
 void read_create(token_reader& tokens, statement& into) {
     const bool replaces = tokens.is("or");
     tokens.skip("or replace online offline fulltext spatial vector");
@@ -240,8 +269,8 @@ void read_create(token_reader& tokens, statement& into) {
         into.is = verb::drop;
         return add_table(tokens, into);
     }
+    if (tokens.is("definer trigger")) return read_copying_trigger(tokens, into);
     into.may_drop_rows = tokens.accept("unique");
-    into.drops_constraint = replaces;
     if (tokens.is("index")) return read_index_table(tokens, into);
     const bool is_temporary = tokens.accept("temporary");
     if (!tokens.accept("table")) return;
@@ -264,7 +293,6 @@ void read_create(token_reader& tokens, statement& into) {
 }
 
 void read_drop_statement(token_reader& tokens, statement& into) {
-    into.drops_constraint = tokens.is("index");
     if (tokens.is("index")) return read_index_table(tokens, into);
     const bool is_database = tokens.accept("database schema");
     if (!is_database && !tokens.accept("table tables")) return;

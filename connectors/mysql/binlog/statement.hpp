@@ -65,19 +65,20 @@ struct statement {
     bool repartitions = false;  // PARTITION BY, or REMOVE PARTITIONING
     bool renumbers = false;     // a column gets AUTO_INCREMENT, which replaces a 0
     std::vector<cascading_key> foreign_keys = {};
-    bool may_be_temporary = false;   // a temporary table may hide the named one
-    bool is_strict = true;           // by its sql_mode, so it fails if a value does not fit
-    bool sets_only_integers = true;  // as the types of its modified columns
-    bool sets_text_type =
-        false;  // one of them is a TEXT or BLOB, whose limit definitions do not show
-    bool converts_text = false;            // to another character set, in all columns
-    bool may_drop_rows = false;            // existing rows may not fit a new key or constraint
-    std::optional<table_name> model = {};  // of CREATE TABLE ... LIKE
-    bool drops_constraint = false;         // or any index
+    bool may_be_temporary = false;  // a temporary table may hide the named one
+    bool is_strict = true;          // by its sql_mode, so it fails if a value does not fit
+    // A modified column becomes a TEXT or BLOB, whose limit definitions do not show.
+    bool sets_text_type = false;
+    bool converts_text = false;  // to another character set, in all columns
+    bool may_drop_rows = false;  // existing rows may not fit a new key or constraint
+    // Of CREATE TABLE ... LIKE. A trigger of pt-online-schema-change counts as an ALTER of the
+    // table that it fills, with its own table as the model.
+    std::optional<table_name> model = {};
     std::vector<std::string> dropped_constraints = {};
     std::vector<std::string> added_columns = {};
     std::vector<std::string> dropped_columns = {};
     std::vector<std::string> modified_columns = {};
+    std::vector<column_definition> integer_columns = {};  // those of them that become integers
     std::vector<std::pair<std::string, std::string>> renamed_columns = {};
     bool has_hash_name = false;  // see is_hash_name()
     bool has_query = false;      // CREATE TABLE ... SELECT, logged without its rows

@@ -135,13 +135,6 @@ result<> check_real_key(session& server, const table_name& name, const table_def
                        "column to DECIMAL");
 }
 
-// Takes the condition that MariaDB gives each JSON column.
-bool accept_json_check(token_reader& tokens) {
-    return tokens.accept("(") && tokens.accept("json_valid") && tokens.accept("(") &&
-           tokens.take().is == token_reader::kind::quoted_name && tokens.accept(")") &&
-           tokens.accept(")");
-}
-
 // Needs any grant on the whole table. Empty if there is no such table.
 result<std::string> read_create_text(session& server, const table_name& name) {
     const auto rows = server.query("SHOW CREATE TABLE " + quoted_name(name));
@@ -244,19 +237,10 @@ result<described_table> describe_table(session& server, const table_name& name) 
 }
 
 // MariaDB hides its constraints in information_schema from a user who may only read.
-result<bool> has_check_constraint(session& server, const table_name& name, bool counts_json) {
-    const auto rows = server.query("SHOW CREATE TABLE " + quoted_name(name));
-    if (!rows && (is_missing_table(rows.error()) || rows.error().code == server_code::table_denied))
-        return true;
-    if (!rows) return pass(rows);
-    if (rows->empty()) return false;
-    for (token_reader tokens(rows->front()[1], 0, name.database); !tokens.at_end();) {
-        if (!tokens.accept("check"))
-            tokens.take();
-        else if (counts_json || !accept_json_check(tokens))
-            return true;
-    }
-    return false;
+result<constrained_columns> read_constraints(session& server, const table_name& name) {
+    const auto text = read_create_text(server, name);
+    if (!text) return pass(text);
+    return read_constrained_columns(token_reader(*text, 0, name.database));
 }
 
 result<bool> writes_other_tables(session& server, const table_name& name) {

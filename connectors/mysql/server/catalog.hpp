@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "connectors/mysql/binlog/constraints.hpp"
 #include "connectors/mysql/binlog/statement.hpp"
 #include "connectors/mysql/server/session.hpp"
 
@@ -41,8 +42,8 @@ struct generated_column {
 result<std::vector<generated_column>> list_generated_columns(session& server,
                                                              const table_name& name);
 
-// Also true if the table cannot be seen. `counts_json` includes a CHECK that is only json_valid().
-result<bool> has_check_constraint(session& server, const table_name& name, bool counts_json);
+// Empty if the table does not exist.
+result<constrained_columns> read_constraints(session& server, const table_name& name);
 
 // Whether it is a view, or has a trigger that the user can see.
 result<bool> writes_other_tables(session& server, const table_name& name);

@@ -258,8 +258,11 @@ bool backfill::begin_chunk() {
         restart_job();
         return false;
     }
-    if (std::exchange(table.engine, chunk_->engine) != chunk_->engine)
+    if (table.engine != chunk_->engine || table.constraints != chunk_->constraints) {
+        table.engine = chunk_->engine;
+        table.constraints = chunk_->constraints;
         task.tables.note_change(table);
+    }
     const auto& read = table.reads.front();
     const bool begins_table = !job_->has_rows && !is_open_ && read.kind != read_kind::definition &&
                               read.condition.empty();

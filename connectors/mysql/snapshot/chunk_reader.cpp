@@ -72,6 +72,7 @@ std::unique_ptr<chunk> chunk_reader::take(std::chrono::milliseconds timeout) {
 
 result<> chunk_reader::give(std::unique_ptr<chunk> next) {
     next->engine = engine_;
+    next->constraints = constraints_;
     {
         std::unique_lock lock(mutex_);
         changed_.wait(lock, [&] { return ready_.size() < chunks_ahead || is_cancelled_; });
@@ -112,6 +113,9 @@ result<> chunk_reader::run(const read_job& job) {
     if (!readable && !is_missing) return readable;
     auto table = is_missing ? described_table() : describe_table(*server_, job.table);
     if (!table) return pass(table);
+    auto constraints = read_constraints(*server_, job.table);
+    if (!constraints) return pass(constraints);
+    constraints_ = std::move(*constraints);
     engine_ = table->engine;
     if (!job.reads_rows || table->definition.columns.empty()) {
         auto only = std::make_unique<chunk>();

@@ -329,8 +329,7 @@ result<> opening::pass_gap(gap_extent extent, const std::string& reason) {
     // The missing changes may include DDL.
     has_skipped_binlog_ = true;
     for (auto& [name, table] : task_.tables.all()) {
-        table.ddl.note_unknown_change();
-        table.shadow.safe_name.clear();
+        table.note_unknown_change();
         table.relation.reset();
         task_.tables.note_change(table);
     }
@@ -361,9 +360,8 @@ void opening::follow_earlier_start(table_state& table) {
 
 // The stream continues in another binlog, or at another place of this one.
 void opening::follow_jump(table_state& table) {
-    for (auto* end : {&table.ignored_repair_end, &table.shadow.checked_end}) {
-        if (end->file == 0) continue;
-        *end = task_.facts.end.place();
+    if (table.ignored_repair_end.file != 0) {
+        table.ignored_repair_end = task_.facts.end.place();
         task_.tables.note_change(table);
     }
     // After DDL that the source has not seen, other rows may follow a read's last key.
@@ -381,6 +379,7 @@ void opening::follow_server_change(table_state& table, const catalog_table& list
     table.ddl.may_be_unlogged |= has_other_server_;
     if (has_other_server_ && table.is_present) {
         table.relation.reset();
+        table.constraints.reset();
         task_.tables.add_read(table, {read_kind::definition});
     }
     // MariaDB logs that its start has emptied such a table, but MySQL may not.

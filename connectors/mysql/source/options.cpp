@@ -29,6 +29,9 @@ void order_truncations(cdc::column_rules& rules) {
 // The tables of gh-ost, pt-online-schema-change and LHM.
 bool is_helper_table(std::string_view name) {
     if (name.starts_with("lhmn_") || name.starts_with("lhma_")) return true;
+    // pt-online-schema-change cuts its names to the greatest length, and so loses their ends.
+    constexpr std::size_t name_size_max = 64;
+    if (name.starts_with('_') && name.size() == name_size_max) return true;
     return name.size() > 5 && name.starts_with('_') &&
            std::ranges::any_of(std::array{"_gho", "_ghc", "_ghk", "_del", "_new", "_old"},
                                [&](auto end) { return name.ends_with(end); });

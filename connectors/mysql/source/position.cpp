@@ -187,9 +187,11 @@ binlog_place place_in(const tree& json) {
     return {number_of<std::uint32_t>(json["file"]), number_of<std::uint64_t>(json["pos"])};
 }
 
-void set_place(tree& into, const char* name, const binlog_place& place) {
-    if (place.file != 0)
-        into.set(name, tree::object({{"file", place.file}, {"pos", place.offset}}));
+std::optional<constrained_columns> constraints_in(const tree& json) {
+    if (!json.is_object()) return std::nullopt;
+    const auto keyed = texts_of(json["keyed"]);
+    const auto checked = texts_of(json["checked"]);
+    return constrained_columns{{keyed.begin(), keyed.end()}, {checked.begin(), checked.end()}};
 }
 
 rule_marks rules_in(const tree& json) {
@@ -226,9 +228,9 @@ bool read_table(const tree& partition, const tree& json, table_state& into) {
             .is_present = json["present"].is_true(),
             .is_dropped = json["dropped"].is_true(),
             .id = number_of<std::uint32_t>(json["id"]),
+            .constraints = constraints_in(json["constraints"]),
             .ddl = {.is_altered = json["altered"].is_true(),
                     .is_created = json["created"].is_true(),
-                    .is_swapped = json["swapped"].is_true(),
                     .is_key_modified = json["key_modified"].is_true(),
                     .may_be_renamed = json["may_be_renamed"].is_true(),
                     .may_be_unlogged = json["may_be_unlogged"].is_true(),
@@ -242,8 +244,7 @@ bool read_table(const tree& partition, const tree& json, table_state& into) {
             .invalid_dates = texts_of(json["invalid_dates"]),
             .virtual_columns = texts_of(json["virtual_columns"]),
             .shadow = {.safe_name = std::string(json["safe_shadow"].string()),
-                       .columns = texts_of(json["shadow_columns"]),
-                       .checked_end = place_in(json["checked_swap"])},
+                       .columns = texts_of(json["shadow_columns"])},
             .topic = topic_in(json),
             .ignored_repair_end = place_in(json["ignored_repair"]),
             .engine = std::string(json["engine"].string())};
@@ -311,7 +312,6 @@ std::string offset_of(const table_state& table) {
                              {"virtual_columns", tree::array_of(table.virtual_columns)},
                              {"safe_shadow", table.shadow.safe_name},
                              {"created", table.ddl.is_created},
-                             {"swapped", table.ddl.is_swapped},
                              {"key_modified", table.ddl.is_key_modified},
                              {"may_be_renamed", table.ddl.may_be_renamed},
                              {"may_be_unlogged", table.ddl.may_be_unlogged},
@@ -338,8 +338,11 @@ std::string offset_of(const table_state& table) {
                              {"extra_rows", table.topic.has_extra_rows}});
     if (table.definition) out.set("definition", json_of(*table.definition));
     if (table.topic.was_truncated) out.set("truncated", true);
-    set_place(out, "ignored_repair", table.ignored_repair_end);
-    set_place(out, "checked_swap", table.shadow.checked_end);
+    if (const auto& end = table.ignored_repair_end; end.file != 0)
+        out.set("ignored_repair", tree::object({{"file", end.file}, {"pos", end.offset}}));
+    if (const auto& known = table.constraints)
+        out.set("constraints", tree::object({{"keyed", tree::array_of(known->keyed)},
+                                             {"checked", tree::array_of(known->checked)}}));
     add_hidden_columns(table, out);
     auto numbers = tree::object();
     for (const auto& [name, number] : table.numbers)

@@ -47,21 +47,6 @@ void follow_column_names(table_state& table, const statement& parsed) {
     }
 }
 
-// Such a statement may also remove a constraint.
-bool changes_columns(const statement& parsed) {
-    return !parsed.dropped_columns.empty() || !parsed.modified_columns.empty() ||
-           !parsed.renamed_columns.empty();
-}
-
-// gh-ost leaves a column out of its copy if the statement writes its name in another case.
-bool changes_case(const table_state& table, const statement& parsed) {
-    if (!table.definition) return false;
-    return std::ranges::any_of(parsed.modified_columns, [&](const std::string& name) {
-        return has_column(*table.definition, name) &&
-               std::ranges::count(table.definition->columns, name, &column_definition::name) == 0;
-    });
-}
-
 binlog_place statement_place(const task_state& task) {
     return {file_number(task.origin.file), task.origin.offset};
 }
@@ -197,31 +182,17 @@ result<> ddl_follower::add_catalog_columns(statement& parsed) const {
     return {};
 }
 
-result<> ddl_follower::check_constraints(table_state& shadowed, statement& parsed) const {
-    if (!changes_columns(parsed)) return {};
-    const auto may_violate = may_violate_constraint(*task_.server, shadowed.name, parsed);
-    const auto end = may_violate ? read_binlog_end(*task_.server) : pass(may_violate);
-    if (!end) return pass(end);
-    parsed.may_drop_rows |= *may_violate || changes_case(shadowed, parsed);
-    shadowed.shadow.checked_end = *end;
-    return {};
-}
-
 result<> ddl_follower::complete_effects(statement& parsed) const {
     if (parsed.is != verb::alter) return {};
-    auto* shadowed = task_.tables.find_shadowed(parsed.tables.front());
+    const auto* shadowed = task_.tables.find_shadowed(parsed.tables.front());
     const auto* table = shadowed != nullptr ? shadowed : task_.tables.find(parsed.tables.front());
     if (table == nullptr) return {};
-    // The catalog was ahead, and no longer had the constraint that an earlier swap had to meet.
-    if ((parsed.drops_constraint || changes_columns(parsed)) &&
-        statement_place(task_) < table->shadow.checked_end)
-        parsed.effect = row_effect::replaces_rows;
-    if (shadowed != nullptr) {
-        if (auto checked = check_constraints(*shadowed, parsed); !checked) return checked;
-    }
     const auto effect = effect_on_generated_columns(*task_.server, *table, key_of(*table), parsed);
     if (!effect) return pass(effect);
     parsed.effect = std::max(parsed.effect, *effect);
+    // The generated values that change may be unique or checked.
+    parsed.may_drop_rows |= *effect != row_effect::none &&
+                            (!table->constraints || !table->constraints->checked.empty());
     return {};
 }
 
@@ -378,6 +349,7 @@ void ddl_follower::vacate(const table_name& name, std::string_view cause) {
 
 void ddl_follower::note_altered(table_state& table, row_effect effect, const std::string& reason) {
     table.ddl.is_altered = true;
+    table.constraints.reset();
     table.relation.reset();
     task_.tables.add_read(table, {read_kind::definition});
     if (effect != row_effect::none) events_.repair(table, effect, reason);
@@ -452,8 +424,9 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
         // These tools copy with INSERT IGNORE.
         auto lenient = parsed;
         lenient.is_strict = false;
+        const auto key = key_of(*shadowed);
         if (parsed.may_drop_rows || parsed.effect == row_effect::replaces_rows ||
-            renews_keys(*shadowed, key_of(*shadowed), lenient))
+            renews_keys(*shadowed, key, lenient) || may_violate_constraint(*shadowed, key, parsed))
             shadowed->shadow.safe_name.clear();
         task_.tables.note_change(*shadowed);
     }
@@ -462,6 +435,9 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
         if (name != parsed.tables.front()) take_name(name, {.name = name});
         return;
     }
+    if (const auto* model = parsed.model ? task_.tables.find_known(*parsed.model) : nullptr;
+        model != nullptr && task_.settings.has_column_rules())
+        inherit_names(*model, *table);
     follow_column_names(*table, parsed);
     // The table may now get rows that do not fit a shadow that was created earlier.
     table->shadow.safe_name.clear();
@@ -539,12 +515,9 @@ void ddl_follower::take_name(const table_name& name, const table_state& former) 
         }
         table.ddl.has_unknown_columns = true;
         const bool may_lack_rows = may_differ(task_, std::exchange(table.engine, {}));
-        // The next definition does not show what an earlier swap has narrowed.
-        const bool follows_swap = std::exchange(table.ddl.is_swapped, true);
-        const auto effect = std::exchange(table.shadow.safe_name, {}) == former.name.table &&
-                                    !follows_swap && !may_lack_rows
-                                ? row_effect::changes_values
-                                : row_effect::replaces_rows;
+        const bool is_safe = std::exchange(table.shadow.safe_name, {}) == former.name.table;
+        const auto effect =
+            is_safe && !may_lack_rows ? row_effect::changes_values : row_effect::replaces_rows;
         return note_altered(table, effect, "was altered by an online schema change");
     }
     events_.renew(table, read_kind::definition);

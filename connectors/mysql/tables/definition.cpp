@@ -48,12 +48,6 @@ bool keeps_values(const column_definition& before, const column_definition& now)
     return before.has_type_of(now);
 }
 
-// With PAD_CHAR_TO_FULL_LENGTH, a CHAR keeps its padding when it becomes a VARCHAR.
-bool keeps_key_values(const column_definition& before, const column_definition& now) {
-    return keeps_values(before, now) && before.is_padded == now.is_padded &&
-           (now.is_nullable || !before.is_nullable);
-}
-
 // The catalog garbles binary labels.
 bool is_same_column(const column_definition& before, const column_definition& now) {
     return before.name == now.name && before.has_type_of(now) &&
@@ -68,21 +62,6 @@ bool has_same_key(const table_state& table, const table_definition& next) {
         return before.columns[one].name == column.name &&
                keeps_key_values(before.columns[one], column) &&
                table.numbers.contains(base::lower(column.name));
-    });
-}
-
-// Values that become equal are duplicates if the column has a unique index.
-bool narrows_column(const table_definition& before, const table_definition& next) {
-    return std::ranges::any_of(before.columns, [&](const column_definition& column) {
-        auto now = std::ranges::find(next.columns, column.name, &column_definition::name);
-        // A renamed column keeps its place.
-        if (now == next.columns.end() && next.columns.size() == before.columns.size()) {
-            now = next.columns.begin() + (&column - before.columns.data());
-            if (std::ranges::count(before.columns, now->name, &column_definition::name) > 0)
-                return false;
-        }
-        return now != next.columns.end() &&
-               (!keeps_values(column, *now) || (column.is_nullable && !now->is_nullable));
     });
 }
 
@@ -125,12 +104,16 @@ const cdc::column_plan* plan_at(const cdc::table_schema& schema, std::size_t ind
 
 }  // namespace
 
+// With PAD_CHAR_TO_FULL_LENGTH, a CHAR keeps its padding when it becomes a VARCHAR.
+bool keeps_key_values(const column_definition& before, const column_definition& now) {
+    return keeps_values(before, now) && before.is_padded == now.is_padded &&
+           (now.is_nullable || !before.is_nullable);
+}
+
 definition_change compare_definitions(const table_state& table, const table_definition& next,
                                       const cdc::event_options& options) {
     const auto& before = *table.definition;
     if (!has_same_key(table, next)) return {true, row_effect::replaces_rows, "has another key"};
-    if (table.ddl.is_swapped && narrows_column(before, next))
-        return {true, row_effect::replaces_rows, "may have lost rows in an online schema change"};
     const bool is_same = std::ranges::equal(before.columns, next.columns, is_same_column);
     for (const auto& each : next.columns) {
         const auto name = base::lower(each.name);

@@ -23,6 +23,8 @@ definition_change compare_definitions(const table_state& table, const table_defi
 // if `next` has a new column that is not in `table.ddl.added_columns`.
 bool has_unlogged_columns(const table_state& table, const table_definition& next);
 
+// Whether a column keeps all its values in a new type, and so keeps them distinct.
+bool keeps_key_values(const column_definition& before, const column_definition& now);
 // Whether these columns of the table's definition have the same values in `next`.
 bool keeps_columns(const table_state& table, std::span<const std::uint16_t> columns,
                    const table_definition& next);

@@ -6,36 +6,19 @@
 #include "base/text/ascii.hpp"
 #include "base/text/unicode_case.hpp"
 #include "connectors/mysql/server/catalog.hpp"
+#include "connectors/mysql/tables/definition.hpp"
 
 namespace weir::connectors::mysql {
 namespace {
 
-bool modifies(const statement& parsed, const column_definition& column) {
-    return (parsed.converts_text && !column.charset.empty()) ||
-           std::ranges::any_of(parsed.modified_columns, [&](const std::string& each) {
-               return base::equals_in_any_case(each, column.name);
-           });
+bool lists(const auto& names, const std::string& name) {
+    return std::ranges::any_of(
+        names, [&](const std::string& each) { return base::equals_in_any_case(each, name); });
 }
 
-// Whether modifying the column may make unique values equal in a way that definitions do not show,
-// as by resetting a collation. `now` may be from before or after the statement.
-bool may_merge_values(const described_table& now, const std::string& name,
-                      const statement& parsed) {
-    const auto renamed = std::ranges::find(parsed.renamed_columns, name,
-                                           &std::pair<std::string, std::string>::first);
-    const auto& later = renamed == parsed.renamed_columns.end() ? name : renamed->second;
-    bool is_found = false;
-    for (const auto& column : now.definition.columns) {
-        if (!base::equals_in_any_case(column.name, name) &&
-            !base::equals_in_any_case(column.name, later))
-            continue;
-        is_found = true;
-        const bool is_unique = std::ranges::any_of(now.unique_indexes, [&](const auto& index) {
-            return std::ranges::count(index.second, column.name) > 0;
-        });
-        if (is_unique && (column.kind != column_kind::integer || later != name)) return true;
-    }
-    return !is_found && now.unique_indexes.size() != 1;
+bool modifies(const statement& parsed, const column_definition& column) {
+    return (parsed.converts_text && !column.charset.empty()) ||
+           lists(parsed.modified_columns, column.name);
 }
 
 // information_schema shows ? for a character beyond U+FFFF.
@@ -43,34 +26,11 @@ bool is_unclear_label(const std::string& label) {
     return label.find_first_of("?\xf0\xf1\xf2\xf3\xf4") != label.npos;
 }
 
-// A column that the same statement adds again stays in its index, but loses its values.
-bool may_shorten_index(const described_table& now, const std::string& dropped,
-                       const statement& parsed) {
-    const auto is_dropped = [&](const std::string& name) {
-        return base::equals_in_any_case(name, dropped);
-    };
-    // After the swap, the catalog no longer shows which keys had the column.
-    if (std::ranges::none_of(now.definition.columns, is_dropped, &column_definition::name))
-        return now.unique_indexes.size() != 1;
-    const bool is_replaced = std::ranges::any_of(parsed.added_columns, is_dropped);
-    return std::ranges::any_of(now.unique_indexes, [&](const auto& index) {
-        return (index.second.size() > 1 || is_replaced) &&
-               std::ranges::any_of(index.second, is_dropped);
-    });
-}
-
-// The catalog lists an expression in an index as a column without a name.
-result<bool> has_computed_index(session& server, const table_name& name,
-                                const described_table& now) {
-    const auto generated = list_generated_columns(server, name);
-    if (!generated) return pass(generated);
-    const auto is_computed = [&](const std::string& column) {
-        return column.empty() ||
-               std::ranges::count(*generated, column, &generated_column::name) > 0;
-    };
-    return std::ranges::any_of(now.unique_indexes, [&](const auto& index) {
-        return std::ranges::any_of(index.second, is_computed);
-    });
+// Whether the statement changes only the column's type, and only to a wider integer.
+bool widens_integer(const statement& parsed, const column_definition& column) {
+    const auto& types = parsed.integer_columns;
+    const auto type = std::ranges::find(types, column.name, &column_definition::name);
+    return type != types.end() && keeps_key_values(column, *type);
 }
 
 // A rebuild parses an expression again, with the session's settings and the table's default
@@ -139,7 +99,8 @@ bool depends_on_session(const generated_column& generated, const table_state& ta
 bool modifies_key(const table_state& table, key_columns key, const statement& parsed) {
     return std::ranges::any_of(key, [&](std::size_t index) {
         const auto& column = table.definition->columns[index];
-        const bool stays_integer = column.kind == column_kind::integer && parsed.sets_only_integers;
+        const bool stays_integer = column.kind == column_kind::integer &&
+                                   parsed.integer_columns.size() == parsed.modified_columns.size();
         if (stays_integer && parsed.is_strict && !table.ddl.is_key_modified) return false;
         return modifies(parsed, column);
     });
@@ -190,28 +151,32 @@ result<row_effect> effect_on_generated_columns(session& server, const table_stat
     return out;
 }
 
-result<bool> may_violate_constraint(session& server, const table_name& name,
-                                    const statement& parsed) {
-    const auto now = describe_table(server, name);
-    if (!now) return now.error().kind == error_kind::temporary ? pass(now) : result<bool>(true);
-    // The swap may have come between the queries for the columns and for the indexes.
-    const auto again = describe_table(server, name);
-    if (!again && again.error().kind == error_kind::temporary) return pass(again);
-    if (!again || again->definition != now->definition) return true;
-    const auto merges = [&](const auto& each) { return may_merge_values(*now, each, parsed); };
-    const auto shortens = [&](const auto& each) { return may_shorten_index(*now, each, parsed); };
-    // The tools may leave a renamed column out of their copy.
-    auto changed = parsed.modified_columns;
-    std::ranges::copy(std::views::keys(parsed.renamed_columns), std::back_inserter(changed));
-    if (std::ranges::any_of(changed, merges) ||
-        std::ranges::any_of(parsed.dropped_columns, shortens))
+bool may_violate_constraint(const table_state& table, key_columns key, const statement& parsed) {
+    // The tools may leave a renamed column out of their copy, so it loses its values too.
+    auto emptied = parsed.dropped_columns;
+    for (const auto& [former, name] : parsed.renamed_columns) {
+        if (former != name) emptied.push_back(former);
+    }
+    if (emptied.empty() && parsed.modified_columns.empty() && !parsed.sets_charset) return false;
+    if (!table.definition || !table.constraints) return true;
+    const auto& columns = table.definition->columns;
+    const auto& [keyed, checked] = *table.constraints;
+    // gh-ost also leaves a column out if the statement writes its name in another case.
+    const auto is_unknown = [&](const std::string& name) {
+        return std::ranges::count(columns, name, &column_definition::name) == 0;
+    };
+    if (std::ranges::any_of(parsed.modified_columns, is_unknown) ||
+        std::ranges::any_of(emptied, is_unknown))
         return true;
-    // A generated column that is dropped and added again stays in its index.
-    if (changed.empty() && parsed.added_columns.empty()) return false;
-    const auto is_computed = has_computed_index(server, name, *now);
-    if (!is_computed || *is_computed) return is_computed;
-    // A new type may cut off values, reset a collation or renumber labels, and so violate a CHECK.
-    return has_check_constraint(server, name, parsed.sets_text_type);
+    for (std::size_t index = 0; index < columns.size(); ++index) {
+        const auto& column = columns[index];
+        const bool is_emptied = lists(emptied, column.name);
+        if (!is_emptied && !modifies(parsed, column)) continue;
+        if (lists(checked, column.name)) return true;
+        const bool is_keyed = lists(keyed, column.name) || std::ranges::count(key, index) > 0;
+        if (is_keyed && (is_emptied || !widens_integer(parsed, column))) return true;
+    }
+    return false;
 }
 
 }  // namespace weir::connectors::mysql

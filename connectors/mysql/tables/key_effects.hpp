@@ -21,8 +21,7 @@ result<row_effect> effect_on_generated_columns(session& server, const table_stat
                                                key_columns key, const statement& parsed);
 
 // Whether rows of the table may violate its constraints in a copy that the statement has altered.
-// The tools for online schema changes drop such rows.
-result<bool> may_violate_constraint(session& server, const table_name& name,
-                                    const statement& parsed);
+// The tools for online schema changes drop such rows. Ignores the constraints that it adds.
+bool may_violate_constraint(const table_state& table, key_columns key, const statement& parsed);
 
 }  // namespace weir::connectors::mysql

@@ -308,7 +308,7 @@ void table_events::renew(table_state& table, read_kind read) {
 
 void table_events::resume_unread(table_state& table) {
     table.is_present = true;
-    table.ddl.note_unknown_change();
+    table.note_unknown_change();
     note_difference(
         table, "was not captured for a while, and the snapshot options do not allow reading it",
         true);
@@ -373,7 +373,7 @@ void table_events::reload(table_state& table, const std::string& reason) {
     else if (table.topic.has_records)
         note_difference(table, reason + ", and its topic may keep deleted rows", true);
     // The lost changes may include DDL.
-    table.ddl.note_unknown_change();
+    table.note_unknown_change();
     table.relation.reset();
     task_.tables.add_read(table, {read_kind::repair});
 }

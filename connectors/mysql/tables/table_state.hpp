@@ -4,6 +4,7 @@
 #include <map>
 #include <memory>
 
+#include "connectors/mysql/binlog/constraints.hpp"
 #include "connectors/mysql/binlog/statement.hpp"
 #include "connectors/mysql/model/binlog_point.hpp"
 
@@ -35,7 +36,6 @@ struct pending_read {
 struct ddl_marks {
     bool is_altered = false;       // any statement has named it
     bool is_created = false;       // it has begun empty, by a statement in the stream
-    bool is_swapped = false;       // the table of an online schema change has replaced it
     bool is_key_modified = false;  // a statement has modified a key column
     bool may_be_renamed = false;   // a RENAME has named it or a temporary table of its name
     bool may_be_unlogged = false;  // the source has moved to another server
@@ -43,8 +43,6 @@ struct ddl_marks {
     bool has_unknown_columns = false;             // it may have gained columns besides those
     // A table from outside the capture has replaced it, and should have no other columns.
     std::vector<std::string> expected_columns = {};
-
-    void note_unknown_change() { is_altered = has_unknown_columns = true; }
 };
 
 // The values in a table's record keys that may later be replaced or confused.
@@ -86,8 +84,6 @@ struct topic_state {
 struct shadow_state {
     std::string safe_name = {};             // empty unless it is known to keep all rows
     std::vector<std::string> columns = {};  // expected of it after its ALTER
-    // The end of the binlog when the catalog showed no constraint that a swap may violate.
-    binlog_place checked_end = {};
 };
 
 struct table_state {
@@ -96,6 +92,8 @@ struct table_state {
     bool is_dropped = false;  // or renamed, by a statement in the stream
     std::uint32_t id = 0;     // another one when the table is replaced
     std::optional<table_definition> definition = {};
+    // From the last read. Nothing after DDL, until the next read.
+    std::optional<constrained_columns> constraints = {};
     ddl_marks ddl = {};
     std::map<std::string, std::int16_t> numbers = {};  // by the columns' names in lower case
     std::int16_t last_number = 0;
@@ -126,6 +124,12 @@ struct table_state {
     int unexplained_changes = 0;
     std::int64_t rows_estimate = 0;
 
+    // The table may have had DDL that the source has not seen.
+    void note_unknown_change() {
+        ddl.is_altered = ddl.has_unknown_columns = true;
+        constraints.reset();
+        shadow.safe_name.clear();
+    }
     bool awaits_first_load() const {
         return !reads.empty() && reads.front().after.empty() &&
                (reads.front().kind == read_kind::initial || reads.front().added_at);

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "base/compress/compressor.hpp"
+#include "connectors/mysql/binlog/constraints.hpp"
 #include "tests/unit/connectors/mysql/binlog_rig.hpp"
 
 namespace weir::connectors::mysql {
@@ -181,6 +182,23 @@ TEST(mysql_statement, lists_only_the_foreign_keys_that_change_rows) {
                      0, "db"));
     const cascading_key wanted = {"k", {"a", "b"}, {"o", "p"}, {"x", "y"}, false, true, true};
     EXPECT_EQ(keys, std::vector{wanted});
+}
+
+TEST(mysql_constraints, name_the_columns_of_keys_and_checks) {
+    const auto read = [](const std::string& items) {
+        const auto text = "CREATE TABLE `t` (`a` int, `b` int COMMENT 'UNIQUE (`b`)', `c` int, " +
+                          items + ") PARTITION BY KEY (`z`)";
+        return read_constrained_columns(token_reader(text, 0, "db"));
+    };
+    using columns = constrained_columns;
+    EXPECT_EQ(read("PRIMARY KEY (`a`(5) DESC), KEY `k` (`b`)"), (columns{{"a"}, {}}));
+    EXPECT_EQ(read("UNIQUE KEY `u` (`a`, (lower(`b`)))"), (columns{{"a"}, {"b"}}));
+    EXPECT_EQ(read("CONSTRAINT `f` FOREIGN KEY (`a`) REFERENCES `p` (`b`)"), (columns{{"a"}, {}}));
+    EXPECT_EQ(read("`j` longtext CHECK (json_valid(`j`)), PERIOD FOR `p` (`a`, `b`)"),
+              (columns{{}, {"a", "b", "j"}}));
+    EXPECT_EQ(read("`g` int GENERATED ALWAYS AS (`a` + 1) STORED"), columns());
+    EXPECT_EQ(read("`g` int GENERATED ALWAYS AS (`a` + 1) STORED, UNIQUE KEY `g` (`g`)"),
+              (columns{{"g"}, {"a"}}));
 }
 
 }  // namespace

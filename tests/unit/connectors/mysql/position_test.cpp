@@ -145,12 +145,13 @@ TEST(mysql_position, is_read_as_it_was_written) {
         .definition =
             table_definition{
                 {{"e", column_kind::enumeration, 0, 0, false, false, "latin1", {"x"}, "x"}}, {0}},
+        .constraints = constrained_columns{{"e"}, {"g"}},
         .numbers = {{"e", 2}},
         .rules = {.column_aliases = {{"e", {"f"}}},
                   .table_aliases = {{"a", "d"}},
                   .hidden_columns = {{"g", 3}},
                   .clear_columns = {"e"}},
-        .shadow = {.safe_name = "_c_gho", .columns = {"e"}, .checked_end = {2, 90}},
+        .shadow = {.safe_name = "_c_gho", .columns = {"e"}},
         .topic = {.has_records = true, .destinations = {"t"}, .difference = "differs"},
         .reads = {{read_kind::paused, "e = 'x'", {"_latin1 x'e9'"}, true}},
         .ignored_repair_end = {3, 70}};
@@ -164,7 +165,7 @@ TEST(mysql_position, is_read_as_it_was_written) {
     ASSERT_EQ(read.tables.size(), 1U);
     EXPECT_EQ(read.tables[0].name, table.name);
     EXPECT_EQ(read.tables[0].definition, table.definition);
-    EXPECT_EQ(read.tables[0].shadow.checked_end, table.shadow.checked_end);
+    EXPECT_EQ(read.tables[0].constraints, table.constraints);
     EXPECT_EQ(read.tables[0].ignored_repair_end, table.ignored_repair_end);
     EXPECT_EQ(offset_of(read.tables[0]), texts[2]);
 }

@@ -1,0 +1,22 @@
+// constraints: the columns whose values can make a table reject a row. Pure.
+#pragma once
+
+#include <set>
+
+#include "connectors/mysql/binlog/tokens.hpp"
+
+namespace weir::connectors::mysql {
+
+struct constrained_columns {
+    std::set<std::string> keyed = {};  // in a primary, unique or foreign key
+    // Read by a CHECK, a period, or an expression that is constrained itself.
+    std::set<std::string> checked = {};
+
+    bool operator==(const constrained_columns&) const = default;
+};
+
+// Takes the text of SHOW CREATE TABLE, with quoted names. The sets may also have names of
+// functions and periods.
+constrained_columns read_constrained_columns(token_reader tokens);
+
+}  // namespace weir::connectors::mysql
