@@ -126,6 +126,10 @@ void client_core::pump_batches(time_us now, effects& out) {
         std::size_t bytes = 0;
         std::vector<batch_ref> batches;
     };
+    // A broker holds each request in memory, so a high limit for records must not enlarge it.
+    constexpr std::size_t usual_request_bytes = 1'000'000;
+    const auto request_bytes_max =
+        std::min(settings_.record_bytes_max, std::max(settings_.batch_bytes, usual_request_bytes));
     // One request for each broker, with one batch for each partition, until nothing is left that
     // may go.
     for (;;) {
@@ -136,10 +140,7 @@ void client_core::pump_batches(time_us now, effects& out) {
             if (!next) continue;
             auto found = std::ranges::find(loads, to, &load::to);
             if (found == loads.end()) found = loads.insert(loads.end(), load{.to = to});
-            if (!found->batches.empty() &&
-                found->bytes + next->bytes > settings_.record_bytes_max) {
-                continue;
-            }
+            if (!found->batches.empty() && found->bytes + next->bytes > request_bytes_max) continue;
             found->bytes += next->bytes;
             found->batches.push_back(std::move(next));
         }

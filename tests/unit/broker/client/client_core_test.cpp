@@ -308,6 +308,20 @@ TEST(client_core, keeps_batches_below_what_a_topic_takes) {
     EXPECT_TRUE(cluster.faults().empty());
 }
 
+TEST(client_core, keeps_requests_small_although_large_records_are_allowed) {
+    fake_cluster cluster({.nodes = 1, .transactional = false});
+    cluster.make_topic("events", 4);
+    client_settings settings;
+    settings.record_bytes_max = 32 << 20;
+    settings.linger = 1'000'000;
+    client_world world(cluster, settings, {}, 1);
+    for (int partition = 0; partition < 4; ++partition)
+        ASSERT_TRUE(world.send("events", partition, std::string(400'000, 'x')));
+    world.now += settings.linger;
+    ASSERT_TRUE(world.run([&] { return world.reports.size() == 4; }));
+    EXPECT_EQ(cluster.produces(), 2);
+}
+
 TEST(client_core, takes_no_more_than_its_memory_has_room_for) {
     fake_cluster cluster({.transactional = false});
     cluster.make_topic("events", 1);
