@@ -397,4 +397,19 @@ def usual_migrations_swap_without_a_truncate_event(shop):
     assert not [name for name in cases if shop.events(name, "t")]
 
 
+@scenario
+def a_swap_meets_a_constraint_that_is_hard_to_see(shop):
+    cases = {"a": "modify u int default 0", "b": "modify n tinyint", "c": "modify n tinyint"}
+    shop.source("""create table a(id int primary key, n int, u int as (n * 2) stored, unique(u));
+        create table b(id int primary key, n int); set sql_quote_show_create = 0;
+        create table c(id int primary key, n int, check (n = 1 or n > 200))""")
+    shop.source("set sql_quote_show_create = 1;" + "".join(
+        f"insert into {name}(id, n) values (1, {first}), (2, 300);"
+        for name, first in zip(cases, (1, 200, 1))))
+    shop.after_backlog("set sql_log_bin = 0; alter table b add unique(n); set sql_log_bin = 1;" +
+                       ";".join(swap(*case, "id, n") for case in cases.items()), *cases)
+    for name in cases:
+        shop.expect(f"select id from shop.{name}", 1)
+
+
 main()

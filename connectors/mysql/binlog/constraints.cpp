@@ -7,14 +7,25 @@
 namespace weir::connectors::mysql {
 namespace {
 
-// Takes the next parentheses. The names in nested ones are part of an expression.
-void take_names(token_reader& tokens, std::set<std::string>& direct,
-                std::set<std::string>& nested) {
+// Takes the next parentheses. Returns whether an item in them is an expression.
+bool take_key_parts(token_reader& tokens, std::set<std::string>& into) {
+    bool has_expression = false;
+    for (tokens.find("("); tokens.accept("( ,"); tokens.find(", )")) {
+        has_expression |= tokens.is("(");
+        if (!tokens.is("(")) into.insert(tokens.take().text);
+    }
+    tokens.accept(")");
+    return has_expression;
+}
+
+// Takes the next parentheses. MySQL may have stored the names in them without quotes.
+void take_words(token_reader& tokens, std::set<std::string>& into) {
+    using enum token_reader::kind;
     if (!tokens.find("(")) return;
     const int level = tokens.depth();
     for (tokens.take(); !tokens.at_end() && tokens.depth() > level; tokens.take()) {
-        if (tokens.peek().is == token_reader::kind::quoted_name)
-            (tokens.depth() == level + 1 ? direct : nested).insert(tokens.peek().text);
+        const auto& next = tokens.peek();
+        if (next.is == quoted_name || next.is == word) into.insert(next.text);
     }
 }
 
@@ -23,7 +34,6 @@ void take_names(token_reader& tokens, std::set<std::string>& direct,
 constrained_columns read_constrained_columns(token_reader tokens) {
     constrained_columns out;
     std::set<std::string> generated;
-    std::set<std::string> inputs;  // of all generated columns
     std::string column;
     if (!tokens.find("(")) return out;
     while (!tokens.at_end()) {
@@ -33,12 +43,11 @@ constrained_columns read_constrained_columns(token_reader tokens) {
         } else if (tokens.depth() == 0) {
             break;
         } else if (tokens.depth() == 1 && tokens.is("primary unique foreign")) {
-            take_names(tokens, out.keyed, out.checked);
+            out.has_computed |= take_key_parts(tokens, out.keyed);
         } else if (tokens.depth() == 1 && tokens.is("check period")) {
-            take_names(tokens, out.checked, out.checked);
+            take_words(tokens, out.checked);
         } else if (tokens.depth() == 1 && tokens.accept("as") && tokens.is("(")) {
             generated.insert(column);
-            take_names(tokens, inputs, inputs);
         } else {
             tokens.take();
         }
@@ -47,9 +56,8 @@ constrained_columns read_constrained_columns(token_reader tokens) {
         return std::ranges::any_of(
             generated, [&](const auto& each) { return base::equals_in_any_case(each, name); });
     };
-    if (std::ranges::any_of(out.keyed, is_generated) ||
-        std::ranges::any_of(out.checked, is_generated))
-        out.checked.merge(inputs);
+    out.has_computed |= std::ranges::any_of(out.keyed, is_generated) ||
+                        std::ranges::any_of(out.checked, is_generated);
     return out;
 }
 

@@ -8,15 +8,15 @@
 namespace weir::connectors::mysql {
 
 struct constrained_columns {
-    std::set<std::string> keyed = {};  // in a primary, unique or foreign key
-    // Read by a CHECK, a period, or an expression that is constrained itself.
-    std::set<std::string> checked = {};
+    std::set<std::string> keyed = {};    // in a primary, unique or foreign key
+    std::set<std::string> checked = {};  // in a CHECK or a period
+    // A key has an expression, or a constraint has a generated column.
+    bool has_computed = false;
 
     bool operator==(const constrained_columns&) const = default;
 };
 
-// Takes the text of SHOW CREATE TABLE, with quoted names. The sets may also have names of
-// functions and periods.
+// Takes the text of SHOW CREATE TABLE, with quoted names. The sets may also have other words.
 constrained_columns read_constrained_columns(token_reader tokens);
 
 }  // namespace weir::connectors::mysql

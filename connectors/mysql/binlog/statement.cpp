@@ -44,14 +44,15 @@ void read_added_column(token_reader& tokens, statement& into) {
     const bool is_list = tokens.is("(");
     if (!is_list) into.added_columns.push_back(tokens.take_column());
     // MariaDB checks JSON by a constraint, which the empty text of older rows violates.
-    into.may_drop_rows |= has_ahead(tokens, "json") && has_ahead(tokens, "not default");
+    into.may_drop_rows |=
+        tokens.is_mariadb() && has_ahead(tokens, "json") && has_ahead(tokens, "not default");
     for (const int level = tokens.depth();
          !tokens.at_end() && (tokens.depth() > level || !tokens.is(","));) {
         const bool is_default = tokens.is("default");
         // Without explicit_defaults_for_timestamp, a TIMESTAMP is NOT NULL by default.
         const bool has_value = tokens.is("not as generated auto_increment serial primary key") ||
                                (tokens.is("timestamp") && !is_nullable_type(tokens));
-        into.may_drop_rows |= tokens.is("unique key check references");
+        into.may_drop_rows |= tokens.is("unique key check references auto_increment serial");
         const bool precedes_column = is_list && tokens.is(tokens.depth() == level ? "(" : ",") &&
                                      tokens.depth() <= level + 1;
         if (!is_list) tokens.accept("after");

@@ -31,6 +31,7 @@ class token_reader {
                  dialect syntax);
     void use_database(std::string_view name) { database_ = name; }
 
+    bool is_mariadb() const { return syntax_.is_mariadb; }
     const token& peek() const { return next_; }
     token take();
     bool at_end() const { return next_.is == kind::end; }

@@ -191,7 +191,8 @@ std::optional<constrained_columns> constraints_in(const tree& json) {
     if (!json.is_object()) return std::nullopt;
     const auto keyed = texts_of(json["keyed"]);
     const auto checked = texts_of(json["checked"]);
-    return constrained_columns{{keyed.begin(), keyed.end()}, {checked.begin(), checked.end()}};
+    return constrained_columns{
+        {keyed.begin(), keyed.end()}, {checked.begin(), checked.end()}, json["computed"].is_true()};
 }
 
 rule_marks rules_in(const tree& json) {
@@ -342,7 +343,8 @@ std::string offset_of(const table_state& table) {
         out.set("ignored_repair", tree::object({{"file", end.file}, {"pos", end.offset}}));
     if (const auto& known = table.constraints)
         out.set("constraints", tree::object({{"keyed", tree::array_of(known->keyed)},
-                                             {"checked", tree::array_of(known->checked)}}));
+                                             {"checked", tree::array_of(known->checked)},
+                                             {"computed", known->has_computed}}));
     add_hidden_columns(table, out);
     auto numbers = tree::object();
     for (const auto& [name, number] : table.numbers)

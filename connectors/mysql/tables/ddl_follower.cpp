@@ -187,12 +187,16 @@ result<> ddl_follower::complete_effects(statement& parsed) const {
     const auto* shadowed = task_.tables.find_shadowed(parsed.tables.front());
     const auto* table = shadowed != nullptr ? shadowed : task_.tables.find(parsed.tables.front());
     if (table == nullptr) return {};
-    const auto effect = effect_on_generated_columns(*task_.server, *table, key_of(*table), parsed);
+    const auto key = key_of(*table);
+    const auto effect = effect_on_generated_columns(*task_.server, *table, key, parsed);
     if (!effect) return pass(effect);
     parsed.effect = std::max(parsed.effect, *effect);
-    // The generated values that change may be unique or checked.
-    parsed.may_drop_rows |= *effect != row_effect::none &&
-                            (!table->constraints || !table->constraints->checked.empty());
+    if (shadowed == nullptr) return {};
+    // The catalog may be ahead of the stream, but only it shows DDL that was not logged.
+    const auto now = read_constraints(*task_.server, table->name);
+    if (!now && now.error().kind == error_kind::temporary) return pass(now);
+    parsed.may_drop_rows |= !now || may_violate_constraint(*table, key, *now, parsed) ||
+                            may_violate_constraint(*table, key, table->constraints, parsed);
     return {};
 }
 
@@ -424,9 +428,8 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
         // These tools copy with INSERT IGNORE.
         auto lenient = parsed;
         lenient.is_strict = false;
-        const auto key = key_of(*shadowed);
         if (parsed.may_drop_rows || parsed.effect == row_effect::replaces_rows ||
-            renews_keys(*shadowed, key, lenient) || may_violate_constraint(*shadowed, key, parsed))
+            renews_keys(*shadowed, key_of(*shadowed), lenient))
             shadowed->shadow.safe_name.clear();
         task_.tables.note_change(*shadowed);
     }

@@ -151,16 +151,19 @@ result<row_effect> effect_on_generated_columns(session& server, const table_stat
     return out;
 }
 
-bool may_violate_constraint(const table_state& table, key_columns key, const statement& parsed) {
+bool may_violate_constraint(const table_state& table, key_columns key,
+                            const std::optional<constrained_columns>& constraints,
+                            const statement& parsed) {
+    // The tool's session computes the values again, and may have another time zone.
+    if (constraints && constraints->has_computed) return true;
     // The tools may leave a renamed column out of their copy, so it loses its values too.
     auto emptied = parsed.dropped_columns;
     for (const auto& [former, name] : parsed.renamed_columns) {
         if (former != name) emptied.push_back(former);
     }
     if (emptied.empty() && parsed.modified_columns.empty() && !parsed.sets_charset) return false;
-    if (!table.definition || !table.constraints) return true;
+    if (!table.definition || !constraints) return true;
     const auto& columns = table.definition->columns;
-    const auto& [keyed, checked] = *table.constraints;
     // gh-ost also leaves a column out if the statement writes its name in another case.
     const auto is_unknown = [&](const std::string& name) {
         return std::ranges::count(columns, name, &column_definition::name) == 0;
@@ -172,8 +175,9 @@ bool may_violate_constraint(const table_state& table, key_columns key, const sta
         const auto& column = columns[index];
         const bool is_emptied = lists(emptied, column.name);
         if (!is_emptied && !modifies(parsed, column)) continue;
-        if (lists(checked, column.name)) return true;
-        const bool is_keyed = lists(keyed, column.name) || std::ranges::count(key, index) > 0;
+        if (lists(constraints->checked, column.name)) return true;
+        const bool is_keyed =
+            lists(constraints->keyed, column.name) || std::ranges::count(key, index) > 0;
         if (is_keyed && (is_emptied || !widens_integer(parsed, column))) return true;
     }
     return false;

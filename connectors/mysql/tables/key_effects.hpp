@@ -22,6 +22,8 @@ result<row_effect> effect_on_generated_columns(session& server, const table_stat
 
 // Whether rows of the table may violate its constraints in a copy that the statement has altered.
 // The tools for online schema changes drop such rows. Ignores the constraints that it adds.
-bool may_violate_constraint(const table_state& table, key_columns key, const statement& parsed);
+bool may_violate_constraint(const table_state& table, key_columns key,
+                            const std::optional<constrained_columns>& constraints,
+                            const statement& parsed);
 
 }  // namespace weir::connectors::mysql

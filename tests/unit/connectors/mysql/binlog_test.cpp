@@ -117,6 +117,11 @@ TEST(mysql_statement, names_its_tables_in_any_spelling) {
     EXPECT_EQ(read_statement(token_reader("truncate\u00a0t", 0, "db", {.is_converted = true})).is,
               verb::truncate);
     EXPECT_TRUE(parsed("alter table t alter check c enforced").may_drop_rows);
+    EXPECT_TRUE(parsed("alter table t add n tinyint auto_increment, add key (n)").may_drop_rows);
+    for (const bool is_mariadb : {false, true}) {
+        const token_reader tokens("alter table t add j json not null", 0, "db", {is_mariadb});
+        EXPECT_EQ(read_statement(tokens).may_drop_rows, is_mariadb);
+    }
     EXPECT_EQ(parsed("alter ignore online table t force").effect, row_effect::replaces_rows);
     EXPECT_EQ(parsed("alter table t wait +0.5e-1 rename to z").renames.size(), 1U);
     EXPECT_TRUE(parsed("alter table t engine = innodb partition by hash (a)").may_drop_rows);
@@ -192,13 +197,14 @@ TEST(mysql_constraints, name_the_columns_of_keys_and_checks) {
     };
     using columns = constrained_columns;
     EXPECT_EQ(read("PRIMARY KEY (`a`(5) DESC), KEY `k` (`b`)"), (columns{{"a"}, {}}));
-    EXPECT_EQ(read("UNIQUE KEY `u` (`a`, (lower(`b`)))"), (columns{{"a"}, {"b"}}));
+    EXPECT_EQ(read("UNIQUE KEY `u` (`a`, (lower(`b`)), `c`)"), (columns{{"a", "c"}, {}, true}));
+    EXPECT_EQ(read("CONSTRAINT `k` CHECK ((a > b))"), (columns{{}, {"a", "b"}}));
     EXPECT_EQ(read("CONSTRAINT `f` FOREIGN KEY (`a`) REFERENCES `p` (`b`)"), (columns{{"a"}, {}}));
     EXPECT_EQ(read("`j` longtext CHECK (json_valid(`j`)), PERIOD FOR `p` (`a`, `b`)"),
-              (columns{{}, {"a", "b", "j"}}));
+              (columns{{}, {"a", "b", "j", "json_valid"}}));
     EXPECT_EQ(read("`g` int GENERATED ALWAYS AS (`a` + 1) STORED"), columns());
     EXPECT_EQ(read("`g` int GENERATED ALWAYS AS (`a` + 1) STORED, UNIQUE KEY `g` (`g`)"),
-              (columns{{"g"}, {"a"}}));
+              (columns{{"g"}, {}, true}));
 }
 
 }  // namespace

@@ -145,7 +145,7 @@ TEST(mysql_position, is_read_as_it_was_written) {
         .definition =
             table_definition{
                 {{"e", column_kind::enumeration, 0, 0, false, false, "latin1", {"x"}, "x"}}, {0}},
-        .constraints = constrained_columns{{"e"}, {"g"}},
+        .constraints = constrained_columns{{"e"}, {"g"}, true},
         .numbers = {{"e", 2}},
         .rules = {.column_aliases = {{"e", {"f"}}},
                   .table_aliases = {{"a", "d"}},
