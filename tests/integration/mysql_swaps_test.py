@@ -3,8 +3,10 @@ Method: run pt-osc or the tools' statements, and compare the copy in Postgres wi
 import itertools
 import subprocess
 import threading
+import unittest
 from concurrent.futures import ThreadPoolExecutor
 
+import pymysql
 from mysql_pipeline import ITEMS, SWAP, main, mysql_only, numbers, only_on
 from sync_pair import scenario
 
@@ -410,6 +412,31 @@ def a_swap_meets_a_constraint_that_is_hard_to_see(shop):
                        ";".join(swap(*case, "id, n") for case in cases.items()), *cases)
     for name in cases:
         shop.expect(f"select id from shop.{name}", 1)
+
+
+@scenario
+def a_swap_drops_rows_for_a_reason_outside_its_types(shop):
+    shop.source("""create table a(id int primary key, n int not null unique);
+        insert into a values (1, 1), (2, 2), (3, 0), (4, 3);
+        create table b(id int primary key, n timestamp null check (n >= '2020-01-01'));
+        insert into b values (1, '2020-01-01 01:00');
+        create table c(id int primary key, n int); insert into c values (1, 7), (2, 7)""")
+    shop.start_copy("a", "c")
+    shop.expect("select id from shop.b", 1)
+    shop.apply("a", swap("a", "modify n bigint not null auto_increment", "id, n"))
+    shop.apply("b", "set time_zone = '-08:00';" + swap("b", "add x int", "id, n"))
+    shop.apply("c", swap("c", "rename to d; alter table d add unique(n), rename to _c_gho", "id, n"))
+    for name, count in ("a", 3), ("b", 0), ("c", 1):
+        shop.expect(f"select count(*) from shop.{name}", count)
+
+
+@scenario
+@mysql_only
+def mysql_does_not_skip_invalid_json_in_a_swap(shop):
+    """The source relies on this, and writes no truncate event for a new JSON type."""
+    shop.source("create table items(id int primary key, s text); insert into items values (1, '')")
+    with unittest.TestCase().assertRaisesRegex(pymysql.Error, "Invalid JSON"):
+        shop.source(swap("items", "modify s json", "id, s"))
 
 
 main()

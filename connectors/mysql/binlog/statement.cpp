@@ -39,20 +39,30 @@ bool is_nullable_type(token_reader tokens) {
     return tokens.is("null");
 }
 
+// MariaDB checks a JSON column by a constraint.
+bool has_json_check(const token_reader& tokens) {
+    return tokens.is_mariadb() && has_ahead(tokens, "json");
+}
+
+// A column may be named period too.
+bool is_period(token_reader tokens) {
+    return tokens.accept("period") && tokens.is("for if");
+}
+
 // Older rows have null in a new column, unless one of these words gives them a value.
 void read_added_column(token_reader& tokens, statement& into) {
     const bool is_list = tokens.is("(");
     if (!is_list) into.added_columns.push_back(tokens.take_column());
-    // MariaDB checks JSON by a constraint, which the empty text of older rows violates.
-    into.may_drop_rows |=
-        tokens.is_mariadb() && has_ahead(tokens, "json") && has_ahead(tokens, "not default");
+    const bool is_checked = has_json_check(tokens);
     for (const int level = tokens.depth();
          !tokens.at_end() && (tokens.depth() > level || !tokens.is(","));) {
         const bool is_default = tokens.is("default");
         // Without explicit_defaults_for_timestamp, a TIMESTAMP is NOT NULL by default.
         const bool has_value = tokens.is("not as generated auto_increment serial primary key") ||
+                               is_period(tokens) ||
                                (tokens.is("timestamp") && !is_nullable_type(tokens));
-        into.may_drop_rows |= tokens.is("unique key check references auto_increment serial");
+        into.may_drop_rows |=
+            tokens.is("unique key check references auto_increment serial") || is_period(tokens);
         const bool precedes_column = is_list && tokens.is(tokens.depth() == level ? "(" : ",") &&
                                      tokens.depth() <= level + 1;
         if (!is_list) tokens.accept("after");
@@ -63,8 +73,9 @@ void read_added_column(token_reader& tokens, statement& into) {
         }
         tokens.take();
         if (precedes_column) into.added_columns.push_back(token_reader(tokens).take_column());
-        if (has_value || (is_default && !tokens.is("null")))
-            raise_effect(into, row_effect::changes_values);
+        if (!has_value && (!is_default || tokens.is("null"))) continue;
+        raise_effect(into, row_effect::changes_values);
+        into.may_drop_rows |= is_checked;
     }
 }
 
@@ -89,18 +100,14 @@ void read_modified_column(token_reader& tokens, std::string name, statement& int
              .size = size,
              .is_unsigned = has_ahead(tokens, "unsigned zerofill serial"),
              .is_nullable = !has_ahead(tokens, "not auto_increment serial key")});
+    if (has_ahead(tokens, "auto_increment serial")) into.renumbered_columns.push_back(name);
     into.modified_columns.push_back(std::move(name));
     into.sets_text_type |= tokens.is("tinytext text mediumtext long tinyblob blob mediumblob");
-    into.renumbers |= has_ahead(tokens, "auto_increment serial");
-    into.may_drop_rows |= has_ahead(tokens, "unique key serial check references json");
+    into.may_drop_rows |=
+        has_ahead(tokens, "unique key serial check references") || has_json_check(tokens);
     // The column may be part of the key.
     raise_effect(into,
                  clause_has(tokens, "as") ? row_effect::replaces_rows : row_effect::changes_values);
-}
-
-// A column may be named period too.
-bool is_period(token_reader tokens) {
-    return tokens.accept("period") && tokens.is("for if");
 }
 
 void read_add(token_reader& tokens, statement& into) {

@@ -63,7 +63,6 @@ struct statement {
     std::string engine = {};    // in lower case; empty if none is set
     bool sets_charset = false;  // or the collation, as the table's default
     bool repartitions = false;  // PARTITION BY, or REMOVE PARTITIONING
-    bool renumbers = false;     // a column gets AUTO_INCREMENT, which replaces a 0
     std::vector<cascading_key> foreign_keys = {};
     bool may_be_temporary = false;  // a temporary table may hide the named one
     bool is_strict = true;          // by its sql_mode, so it fails if a value does not fit
@@ -79,6 +78,7 @@ struct statement {
     std::vector<std::string> dropped_columns = {};
     std::vector<std::string> modified_columns = {};
     std::vector<column_definition> integer_columns = {};  // those of them that become integers
+    std::vector<std::string> renumbered_columns = {};     // with AUTO_INCREMENT, which replaces a 0
     std::vector<std::pair<std::string, std::string>> renamed_columns = {};
     bool has_hash_name = false;  // see is_hash_name()
     bool has_query = false;      // CREATE TABLE ... SELECT, logged without its rows

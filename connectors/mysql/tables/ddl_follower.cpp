@@ -458,6 +458,11 @@ void ddl_follower::rename(const statement& parsed) {
     std::map<table_name, table_state> moved;
     std::set<table_name> vacated;
     for (const auto& [former, name] : parsed.renames) {
+        // The stream has not followed the DDL of a shadow table under another name.
+        if (auto* shadowed = task_.tables.find_shadowed(name)) {
+            shadowed->shadow.safe_name.clear();
+            task_.tables.note_change(*shadowed);
+        }
         auto earlier = moved.extract(former);
         const auto* known = task_.tables.find_known(former);
         if (!earlier) vacated.insert(former);

@@ -110,7 +110,7 @@ bool modifies_key(const table_state& table, key_columns key, const statement& pa
 // server also clips values, and definitions show the limits of only three kinds.
 bool renews_keys(const table_state& table, key_columns key, const statement& parsed) {
     using enum column_kind;
-    if (parsed.renumbers && table.topic.key_values.has_zero) return true;
+    if (!parsed.renumbered_columns.empty() && table.topic.key_values.has_zero) return true;
     return std::ranges::any_of(key, [&](std::size_t index) {
         const auto& column = table.definition->columns[index];
         const auto kind = column.kind;
@@ -154,8 +154,14 @@ result<row_effect> effect_on_generated_columns(session& server, const table_stat
 bool may_violate_constraint(const table_state& table, key_columns key,
                             const std::optional<constrained_columns>& constraints,
                             const statement& parsed) {
-    // The tool's session computes the values again, and may have another time zone.
-    if (constraints && constraints->has_computed) return true;
+    // The tool's session computes and checks the values again, and may have another time zone.
+    const auto is_zoned = [&](const std::string& name) {
+        const auto* column = find_column(table, name);
+        return column != nullptr && column->kind == column_kind::timestamp;
+    };
+    if (constraints &&
+        (constraints->has_computed || std::ranges::any_of(constraints->checked, is_zoned)))
+        return true;
     // The tools may leave a renamed column out of their copy, so it loses its values too.
     auto emptied = parsed.dropped_columns;
     for (const auto& [former, name] : parsed.renamed_columns) {
@@ -176,9 +182,11 @@ bool may_violate_constraint(const table_state& table, key_columns key,
         const bool is_emptied = lists(emptied, column.name);
         if (!is_emptied && !modifies(parsed, column)) continue;
         if (lists(constraints->checked, column.name)) return true;
-        const bool is_keyed =
-            lists(constraints->keyed, column.name) || std::ranges::count(key, index) > 0;
-        if (is_keyed && (is_emptied || !widens_integer(parsed, column))) return true;
+        const bool is_key = std::ranges::count(key, index) > 0;
+        if (!is_key && !lists(constraints->keyed, column.name)) continue;
+        if (is_emptied || !widens_integer(parsed, column)) return true;
+        // A new number for a 0 may be a duplicate. Only the record key is known to have no 0.
+        if (!is_key && lists(parsed.renumbered_columns, column.name)) return true;
     }
     return false;
 }
