@@ -211,7 +211,8 @@ def an_alter_in_two_phases_counts_only_if_it_commits(shop):
 
 @scenario
 def a_type_that_the_copys_column_would_misread_is_a_problem(shop):
-    changes = {"a": ("text", "blob", "'abcd'"), "b": ("bigint", "datetime", "20240102030405")}
+    changes = {"a": ("text", "blob", "'abcd'"), "b": ("bigint", "datetime", "20240102030405"),
+               "c": ("bit(8)", "int", "5")}
     for name, (before, _, value) in changes.items():
         shop.source(f"""create table {name}(id int primary key, x {before});
             insert into {name} values (1, {value})""")
@@ -220,7 +221,7 @@ def a_type_that_the_copys_column_would_misread_is_a_problem(shop):
     for name, (_, after, _) in changes.items():
         shop.expect(f"select id from public.{name}", 1)
         shop.source(f"alter table {name} modify x {after}")
-    problem(shop, "copy", "column x of table public.a .* alters its new values.*and 1 more tables")
+    problem(shop, "copy", "column x of table public.a .* alters its new values.*and 2 more tables")
 
 
 @scenario

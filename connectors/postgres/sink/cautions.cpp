@@ -87,6 +87,12 @@ bool takes_for_number(const target_column& column, std::string_view type, bool i
     return type.starts_with("bit") || (is_time && !is_exact);
 }
 
+// A bytea column accepts any value, as the bytes of its text. Callers judge text themselves.
+bool takes_for_bytes(const target_column& column, std::string_view type) {
+    type = element_of(type);
+    return column.family == type_family::bytea && type != "bytea" && !is_text(type);
+}
+
 bool is_hashed_by_parent(const table_outline& outline, const std::string& column) {
     return outline.parents && std::ranges::any_of(*outline.parents, [&](const auto& each) {
                if (!each.partitioning.starts_with("HASH (")) return false;
@@ -324,6 +330,7 @@ std::vector<std::string> mismatches_of(const outline_change& change, const targe
             is_text(type) && (is_exact ? is_number || column.family == type_family::bytea
                                        : column.family == type_family::number);
         const bool is_misread = parses_text || takes_for_number(column, type, is_exact) ||
+                                takes_for_bytes(column, type) ||
                                 (type == "bytea" && is_text(column.cast_type));
         // Without `exact`, a type shows no digits. check_values() finds the times that are rounded.
         const bool has_digits = column.family != type_family::number &&
@@ -370,8 +377,7 @@ std::vector<std::string> roundings_of(const outline_change& change, const target
         const auto stored = element_of(column.cast_type);
         const bool parses_text =
             is_text(type) && alters_text(column, *earlier, each, change.now.is_exact);
-        const bool is_encoded =
-            (is_text(type) || type == "numeric") && column.family == type_family::bytea;
+        const bool is_encoded = type != "bytea" && column.family == type_family::bytea;
         // A string that has become a union or a record.
         const bool is_nested = !is_captured && !change.now.is_view && earlier->type == "text" &&
                                each.type == "jsonb" && column.cast_type == "text";
