@@ -5,8 +5,8 @@ weir_connector(mysql OPTIONAL
   binlog/assembler.cpp binlog/compression.cpp binlog/event.cpp binlog/rows.cpp model/gtid_set.cpp
   server/binlog_feed.cpp server/session.cpp snapshot/backfill.cpp snapshot/chunk_reader.cpp
   snapshot/row_query.cpp snapshot/window.cpp source/change_writer.cpp source/dialect.cpp
-  source/stream_run.cpp tables/key_values.cpp values/binary_json.cpp values/cell_text.cpp
-  values/charset.cpp values/packed.cpp values/relation_of.cpp
+  source/stream_run.cpp tables/cascaded_rows.cpp tables/key_values.cpp values/binary_json.cpp
+  values/cell_text.cpp values/charset.cpp values/packed.cpp values/relation_of.cpp
   COLD binlog/constraints.cpp binlog/statement.cpp binlog/table_map.cpp binlog/tokens.cpp
   server/catalog.cpp server/charset_catalog.cpp server/column_type.cpp server/dsn.cpp
   server/replica_state.cpp server/rival_watch.cpp server/server_facts.cpp snapshot/mariadb_view.cpp

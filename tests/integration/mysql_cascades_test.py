@@ -346,4 +346,19 @@ def a_key_spells_its_parents_column_in_another_case(shop):
     shop.apply("c", "update p set numéro = 2")
 
 
+@scenario
+@only_on("9")
+def a_delete_shows_what_its_own_cascades_have_changed(shop):
+    """A transform with WHERE decides by `before` whether it writes a tombstone."""
+    shop.source("""create table a(id int primary key, boss int,
+            foreign key (boss) references a(id) on delete set null);
+        create table b(id int primary key, boss int,
+            foreign key (boss) references b(id) on delete cascade);
+        insert into a values (1, 1), (2, null); insert into b select * from a""")
+    shop.start_copy("a", "b")
+    shop.apply("a b", "delete from a where id = 1; delete from b where id = 1")
+    assert [each["before"]["boss"] for each in shop.events("a", "d")] == [None]
+    assert len(shop.events("b", "d")) == 1
+
+
 main()

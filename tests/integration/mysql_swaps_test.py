@@ -425,7 +425,8 @@ def a_swap_drops_rows_for_a_reason_outside_its_types(shop):
     shop.expect("select id from shop.b", 1)
     shop.apply("a", swap("a", "modify n bigint not null auto_increment", "id, n"))
     shop.apply("b", "set time_zone = '-08:00';" + swap("b", "add x int", "id, n"))
-    shop.apply("c", swap("c", "rename to d; alter table d add unique(n), rename to _c_gho", "id, n"))
+    detour = "rename to d; alter table d add unique(n), rename to _c_gho"
+    shop.apply("c", swap("c", detour, "id, n"))
     for name, count in ("a", 3), ("b", 0), ("c", 1):
         shop.expect(f"select count(*) from shop.{name}", count)
 

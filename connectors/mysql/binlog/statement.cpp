@@ -242,7 +242,9 @@ void read_alter(token_reader& tokens, statement& into) {
     // The server has parsed the statement with another sql_mode than it has logged.
     if (tokens.has_open_quote()) raise_effect(into, row_effect::replaces_rows);
     // The default may be that of the new column.
-    if (sets_default && !into.added_columns.empty()) raise_effect(into, row_effect::changes_values);
+    if (!sets_default || into.added_columns.empty()) return;
+    raise_effect(into, row_effect::changes_values);
+    into.may_drop_rows |= tokens.is_mariadb();  // it may be invalid JSON
 }
 
 void read_index_table(token_reader& tokens, statement& into) {

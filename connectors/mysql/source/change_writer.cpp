@@ -137,6 +137,7 @@ result<> change_writer::begin(const transaction& committed) {
     has_records_ = false;
     event_count_ = 0;
     tables_.clear();
+    cascaded_.clear();
     task.origin.gtid = committed.id.text();
     task.origin.thread = committed.thread;
     task.origin.server_id = committed.server_id;
@@ -228,6 +229,7 @@ result<> change_writer::take_event(const cdc::logged_message& logged) {
         tables_[byte_reader(next.body).little(table_id_size)] = std::move(*bound);
         return {};
     }
+    if (event_.ends_statement) cascaded_.clear();
     event_ = *read_rows_event(next);
     table_ = tables_.at(event_.table_id);
     task.origin.offset = logged.at.bytes;
@@ -316,6 +318,23 @@ void change_writer::follow_update() {
                            table_->name);
 }
 
+std::span<const cdc::cell> change_writer::follow_logged_cascades(table_state& table) {
+    const auto logged = rows_.before();
+    if (event_.op == cdc::operation::update && event_.may_be_cascade)
+        cascaded_.add(table.id, logged, rows_.after());
+    else if (event_.op != cdc::operation::remove)
+        cascaded_.forget(table.id, rows_.after());
+    if (event_.op != cdc::operation::remove) return logged;
+    // Without a key, another row may have the same values.
+    const bool is_remembered = event_.may_be_cascade && !table_->layout->definition.key.empty();
+    const auto out =
+        is_remembered ? cascaded_.remove(table.id, logged) : cascaded_.latest(table.id, logged);
+    if (cascaded_.take_overflow(table.id))
+        with_.events.repair(table, row_effect::replaces_rows,
+                            "has deletes that may show outdated values, after a large cascade");
+    return out;
+}
+
 void change_writer::write_row() {
     const auto& committed = *with_.stream.committed();
     const auto delivered =
@@ -329,9 +348,10 @@ void change_writer::write_row() {
         with_.requests.receive(cdc::signal_of_row(rows_.after()));
     if (!table_->is_captured) return;
     auto& table = *table_->state;
-    const auto note = [&] {
-        with_.reads.note_change(table, author_, rows_.before(), rows_.after());
-    };
+    const bool has_logged_cascades = !event_.may_omit_cascades && !table.foreign_keys.empty();
+    const auto before = has_logged_cascades ? follow_logged_cascades(table) : rows_.before();
+    if (event_.op == cdc::operation::remove && before.empty()) return;
+    const auto note = [&] { with_.reads.note_change(table, author_, before, rows_.after()); };
     if (with_.reads.skips_changes(table, author_)) return note();
     // skipped.operations may leave out the first change, so the later ones are marked too.
     place_.precedes_load = (!table.topic.has_records || table.awaits_first_load()) &&
@@ -342,8 +362,8 @@ void change_writer::write_row() {
     const bool is_written = write_change(
         {.op = event_.op,
          .of = table_->relation.get(),
-         .has_before = rows_.before().empty() ? cdc::before_image::none : cdc::before_image::whole,
-         .before = rows_.before(),
+         .has_before = before.empty() ? cdc::before_image::none : cdc::before_image::whole,
+         .before = before,
          .after = rows_.after()},
         delivered);
     // If the options drop the change, the chunk must keep its row.

@@ -5,6 +5,7 @@
 #include "connectors/mysql/source/read_requests.hpp"
 #include "connectors/mysql/source/table_binder.hpp"
 #include "connectors/mysql/tables/cascade_watch.hpp"
+#include "connectors/mysql/tables/cascaded_rows.hpp"
 #include "connectors/mysql/tables/ddl_follower.hpp"
 
 namespace weir::connectors::mysql {
@@ -43,6 +44,8 @@ class change_writer {
     result<> check_virtual_columns(bound_table& table, std::uint32_t server_id);
     void write_row();
     void follow_update();
+    // Returns the row before the change; empty if it has none, or a cascade has deleted it.
+    std::span<const cdc::cell> follow_logged_cascades(table_state& table);
     // Returns whether it has become a record.
     bool write_change(const cdc::row_change& change, cdc::earlier_delivery delivered);
 
@@ -59,6 +62,7 @@ class change_writer {
     std::shared_ptr<bound_table> table_;                            // of the rows
     rows_event event_;
     row_cursor rows_;
+    cascaded_rows cascaded_;  // of the statement
     std::set<table_name> warned_;
 };
 
