@@ -350,15 +350,32 @@ def a_key_spells_its_parents_column_in_another_case(shop):
 @only_on("9")
 def a_delete_shows_what_its_own_cascades_have_changed(shop):
     """A transform with WHERE decides by `before` whether it writes a tombstone."""
-    shop.source("""create table a(id int primary key, boss int,
-            foreign key (boss) references a(id) on delete set null);
-        create table b(id int primary key, boss int,
-            foreign key (boss) references b(id) on delete cascade);
-        insert into a values (1, 1), (2, null); insert into b select * from a""")
-    shop.start_copy("a", "b")
-    shop.apply("a b", "delete from a where id = 1; delete from b where id = 1")
+    for name, key, action in (("a", "primary key", "set null"), ("b", "primary key", "cascade"),
+                              ("c", "unique", "set null")):
+        shop.source(f"""create table {name}(id int {key}, boss int, n int,
+                foreign key (boss) references {name}(id) on delete {action});
+            insert into {name}(id, boss) values (1, null), (2, 2), (3, null)""")
+    # The server adds a cascade's rows to the event of the preceding change.
+    shop.source("""create function purge_a() returns int deterministic begin
+        update a set n = 5 where id = 3; delete from a where id = 2; return 1; end""")
+    shop.start_copy("a", "b", "c")
+    shop.apply("a b c", "do purge_a(); delete from b where id < 3; delete from c where id = 2")
     assert [each["before"]["boss"] for each in shop.events("a", "d")] == [None]
-    assert len(shop.events("b", "d")) == 1
+    assert len(shop.events("b", "d")) == 2
+
+
+@scenario
+def a_delete_of_an_equal_row_is_not_taken_for_an_outdated_one(shop):
+    shop.source("""create table parents(id int primary key); insert into parents values (1);
+        create table items(parent int, n int,
+            foreign key (parent) references parents(id) on delete cascade);
+        insert into items values (1, 1), (1, 1), (1, 2), (1, 2)""")
+    shop.source("""create function split() returns int deterministic begin
+        update items set n = 3 where n = 1 limit 1; delete from items where n = 1;
+        update items set parent = null where n = 2 limit 1;
+        delete from items where n = 2 and parent = 1; return 1; end""")
+    shop.start_copy("items")
+    shop.apply("items", "set foreign_key_checks = 0; do split()")
 
 
 main()

@@ -37,7 +37,6 @@ std::optional<rows_event> read_rows_event(const event& from) {
     using enum event_type;
     constexpr cdc::operation operations[] = {cdc::operation::create, cdc::operation::update,
                                              cdc::operation::remove};
-    constexpr unsigned unchecked_keys_flag = 2;
     constexpr unsigned logged_cascades_flag = 16;  // from MySQL 9.6; replicas keep it
     const auto family = first_of_family(from.type);
     if (!family) return std::nullopt;
@@ -51,10 +50,8 @@ std::optional<rows_event> read_rows_event(const event& from) {
     out.table_id = body.little(table_id_size);
     const auto flags = body.little(2);
     out.ends_statement = (flags & 1U) != 0;
-    // Unchecked keys do not rule cascades out, because a trigger may change foreign_key_checks.
+    // The flag for foreign_key_checks = 0 is ignored, because a trigger may change that variable.
     out.may_omit_cascades = (flags & logged_cascades_flag) == 0;
-    // The server switches foreign_key_checks off while it cascades.
-    out.may_be_cascade = !out.may_omit_cascades && (flags & unchecked_keys_flag) != 0;
     // The size of the extra data includes its own two bytes.
     if (*family == write_rows || *family == compressed_write_rows) body.take(body.little(2) - 2);
     out.column_count = body.packed();

@@ -17,7 +17,6 @@ struct rows_event {
     std::uint64_t table_id = 0;
     bool ends_statement = false;
     bool may_omit_cascades = true;  // the server has not logged the changes of child rows
-    bool may_be_cascade = false;    // it has logged them, and these rows may be such changes
     bool has_all_columns = true;    // false unless binlog_row_image was FULL
     bool has_json_changes = false;
     bool is_compressed = false;

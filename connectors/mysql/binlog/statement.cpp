@@ -231,10 +231,12 @@ void read_alter(token_reader& tokens, statement& into) {
     }
     into.repartitions |= token_reader(tokens).find("partitioning");
     bool sets_default = false;
+    bool names_json = false;
     while (!tokens.at_end()) {
         // The rest is a list of partitions.
         if (tokens.is("optimize rebuild analyze check")) break;
         sets_default |= tokens.is("alter");
+        names_json |= has_json_check(tokens);
         // The further names of DROP PARTITION a, b look like unknown clauses, which does no harm.
         read_alter_clause(tokens, into);
         if (tokens.find(",")) tokens.take();
@@ -244,7 +246,7 @@ void read_alter(token_reader& tokens, statement& into) {
     // The default may be that of the new column.
     if (!sets_default || into.added_columns.empty()) return;
     raise_effect(into, row_effect::changes_values);
-    into.may_drop_rows |= tokens.is_mariadb();  // it may be invalid JSON
+    into.may_drop_rows |= names_json;
 }
 
 void read_index_table(token_reader& tokens, statement& into) {

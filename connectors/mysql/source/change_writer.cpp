@@ -26,6 +26,12 @@ bool ends_row_version(const table_definition& table, const row_cursor& rows) {
     return false;
 }
 
+bool has_changed(const row_cursor& rows, std::size_t column) {
+    const auto& before = rows.before()[column];
+    const auto& after = rows.after()[column];
+    return before.is != after.is || before.data != after.data;
+}
+
 }  // namespace
 
 change_writer::change_writer(const tools& with) : with_(with), ddl_(with.task, with.events) {
@@ -137,7 +143,6 @@ result<> change_writer::begin(const transaction& committed) {
     has_records_ = false;
     event_count_ = 0;
     tables_.clear();
-    cascaded_.clear();
     task.origin.gtid = committed.id.text();
     task.origin.thread = committed.thread;
     task.origin.server_id = committed.server_id;
@@ -222,6 +227,8 @@ result<> change_writer::take_event(const cdc::logged_message& logged) {
     ++event_count_;
     const auto next = *read_event(logged.bytes);
     if (next.type == event_type::table_map) {
+        // A statement begins with all its maps.
+        cascaded_.clear();
         auto bound = with_.binder.bind(next.body.substr(table_map_prefix));
         if (!bound) return pass(bound);
         if (!(*bound)->obstacle.empty())
@@ -229,7 +236,6 @@ result<> change_writer::take_event(const cdc::logged_message& logged) {
         tables_[byte_reader(next.body).little(table_id_size)] = std::move(*bound);
         return {};
     }
-    if (event_.ends_statement) cascaded_.clear();
     event_ = *read_rows_event(next);
     table_ = tables_.at(event_.table_id);
     task.origin.offset = logged.at.bytes;
@@ -308,9 +314,7 @@ void change_writer::follow_update() {
         with_.cascades.act(with_.cascades.graph().after_delete(table_->name), table_->name);
     std::vector<std::string> changed;
     for (const auto index : table_->referenced) {
-        const auto& before = rows_.before()[index];
-        const auto& after = rows_.after()[index];
-        if (before.is != after.is || before.data != after.data)
+        if (has_changed(rows_, index))
             changed.push_back(table_->layout->definition.columns[index].name);
     }
     if (!changed.empty())
@@ -318,20 +322,24 @@ void change_writer::follow_update() {
                            table_->name);
 }
 
+// An event's flags do not show which of its rows a cascade has changed.
 std::span<const cdc::cell> change_writer::follow_logged_cascades(table_state& table) {
     const auto logged = rows_.before();
-    if (event_.op == cdc::operation::update && event_.may_be_cascade)
-        cascaded_.add(table.id, logged, rows_.after());
-    else if (event_.op != cdc::operation::remove)
-        cascaded_.forget(table.id, rows_.after());
-    if (event_.op != cdc::operation::remove) return logged;
-    // Without a key, another row may have the same values.
-    const bool is_remembered = event_.may_be_cascade && !table_->layout->definition.key.empty();
-    const auto out =
-        is_remembered ? cascaded_.remove(table.id, logged) : cascaded_.latest(table.id, logged);
-    if (cascaded_.take_overflow(table.id))
+    if (event_.op != cdc::operation::remove) {
+        const auto is_changed = [&](std::size_t index) { return has_changed(rows_, index); };
+        if (!logged.empty() && std::ranges::any_of(table_->referencing, is_changed))
+            cascaded_.add(table.id, logged, rows_.after());
+        else
+            cascaded_.forget(table.id, rows_.after());
+        return logged;
+    }
+    // Without a key, the delete may also be that of another row with the same values.
+    const bool has_key = !table_->layout->definition.key.empty();
+    const auto out = has_key ? cascaded_.remove(table.id, logged) : logged;
+    const bool is_ambiguous = !has_key && cascaded_.forget(table.id, logged);
+    if (cascaded_.take_overflow(table.id) || is_ambiguous)
         with_.events.repair(table, row_effect::replaces_rows,
-                            "has deletes that may show outdated values, after a large cascade");
+                            "has a delete that may show outdated values after a cascade");
     return out;
 }
 
@@ -348,7 +356,7 @@ void change_writer::write_row() {
         with_.requests.receive(cdc::signal_of_row(rows_.after()));
     if (!table_->is_captured) return;
     auto& table = *table_->state;
-    const bool has_logged_cascades = !event_.may_omit_cascades && !table.foreign_keys.empty();
+    const bool has_logged_cascades = !event_.may_omit_cascades && !table_->referencing.empty();
     const auto before = has_logged_cascades ? follow_logged_cascades(table) : rows_.before();
     if (event_.op == cdc::operation::remove && before.empty()) return;
     const auto note = [&] { with_.reads.note_change(table, author_, before, rows_.after()); };

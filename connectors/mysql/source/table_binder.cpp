@@ -34,6 +34,17 @@ bool may_lack_characters(const table_definition& table) {
     });
 }
 
+std::vector<std::size_t> indexes_of(const table_definition& table,
+                                    const std::vector<std::string>& names) {
+    std::vector<std::size_t> out;
+    for (const auto& name : names) {
+        for (std::size_t index = 0; index < table.columns.size(); ++index) {
+            if (base::equals_in_any_case(table.columns[index].name, name)) out.push_back(index);
+        }
+    }
+    return out;
+}
+
 }  // namespace
 
 result<std::shared_ptr<bound_table>> table_binder::bind(std::string_view body) {
@@ -91,12 +102,8 @@ result<> table_binder::read_layout(std::string_view body, bound_table& into) {
         return added;
     auto charsets = charsets_of(*definition, task_.charsets, *task_.server);
     if (!charsets) return pass(charsets);
-    for (const auto& name : cascades_.referenced_columns(into.name)) {
-        for (std::size_t index = 0; index < definition->columns.size(); ++index) {
-            if (base::equals_in_any_case(definition->columns[index].name, name))
-                into.referenced.push_back(index);
-        }
-    }
+    into.referenced = indexes_of(*definition, cascades_.referenced_columns(into.name));
+    into.referencing = indexes_of(*definition, cascades_.referencing_columns(into.name));
     auto key = record_key_of(into.name, *definition, task_.settings.events);
     into.layout = {std::move(map->columns), std::move(*definition), std::move(*charsets),
                    std::move(key), !task_.facts.is_mariadb};

@@ -52,8 +52,8 @@ cascaded_rows::row cascaded_rows::remove(std::uint32_t table, row logged) {
     return out;
 }
 
-void cascaded_rows::forget(std::uint32_t table, row values) {
-    if (!successors_.empty()) successors_.erase(packed_row(table, values));
+bool cascaded_rows::forget(std::uint32_t table, row values) {
+    return !successors_.empty() && successors_.erase(packed_row(table, values)) > 0;
 }
 
 cascaded_rows::row cascaded_rows::latest(std::uint32_t table, row logged) {

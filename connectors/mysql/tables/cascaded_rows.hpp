@@ -21,17 +21,17 @@ class cascaded_rows {
 
     // A cascade has updated a row.
     void add(std::uint32_t table, row before, row after);
-    // A row has got these values, so they are no longer outdated.
-    void forget(std::uint32_t table, row values);
-    // The values that a row has now; empty if it is deleted. They live until the next call.
-    row latest(std::uint32_t table, row logged);
-    // Likewise, and notes that the row is deleted.
+    // These values are not outdated from now on. Returns whether they were.
+    bool forget(std::uint32_t table, row values);
+    // Deletes a row. Returns its last values, which live until the next call; none if it was
+    // deleted before.
     row remove(std::uint32_t table, row logged);
     // Whether updates of the table were dropped for lack of memory. It is returned once.
     bool take_overflow(std::uint32_t table) { return overflowed_.erase(table) > 0; }
     void clear();
 
   private:
+    row latest(std::uint32_t table, row logged);
     void make_room();
     void link(std::string former, std::string next);
 

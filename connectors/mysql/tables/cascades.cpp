@@ -76,4 +76,13 @@ std::vector<std::string> cascade_graph::referenced_columns(const table_name& par
     return out;
 }
 
+std::vector<std::string> cascade_graph::referencing_columns(const table_name& child) const {
+    std::vector<std::string> out;
+    const auto found = keys_.find(child);
+    if (found == keys_.end()) return out;
+    for (const auto& key : found->second)
+        out.insert(out.end(), key.columns.begin(), key.columns.end());
+    return out;
+}
+
 }  // namespace weir::connectors::mysql

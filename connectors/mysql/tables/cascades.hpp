@@ -38,6 +38,8 @@ class cascade_graph {
                                      const std::vector<std::string>* columns) const;
     // The columns whose update has effects.
     std::vector<std::string> referenced_columns(const table_name& parent) const;
+    // The columns of its cascading keys.
+    std::vector<std::string> referencing_columns(const table_name& child) const;
 
   private:
     struct walk;

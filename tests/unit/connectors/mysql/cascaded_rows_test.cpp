@@ -19,11 +19,11 @@ TEST(mysql_cascaded_rows, follow_a_row_through_updates_to_its_delete) {
     cascaded_rows rows;
     rows.add(1, row_of("a"), row_of("b"));
     rows.add(1, row_of("b"), row_of("c"));
-    EXPECT_EQ(text_of(rows.latest(2, row_of("a"))), "a");
+    EXPECT_EQ(text_of(rows.remove(2, row_of("a"))), "a");
     EXPECT_EQ(text_of(rows.remove(1, row_of("a"))), "c");
     EXPECT_EQ(text_of(rows.remove(1, row_of("a"))), "deleted");
-    rows.forget(1, row_of("a"));
-    EXPECT_EQ(text_of(rows.latest(1, row_of("a"))), "a");
+    EXPECT_TRUE(rows.forget(1, row_of("a")));
+    EXPECT_EQ(text_of(rows.remove(1, row_of("a"))), "a");
 }
 
 TEST(mysql_cascaded_rows, accept_a_row_that_returns_to_its_values) {
@@ -31,7 +31,7 @@ TEST(mysql_cascaded_rows, accept_a_row_that_returns_to_its_values) {
     rows.add(1, row_of("a"), row_of("b"));
     rows.add(1, row_of("b"), row_of("a"));
     rows.add(1, row_of("a"), row_of("a"));
-    EXPECT_EQ(text_of(rows.latest(1, row_of("a"))), "a");
+    EXPECT_EQ(text_of(rows.remove(1, row_of("a"))), "a");
 }
 
 TEST(mysql_cascaded_rows, report_only_lost_updates_as_an_overflow) {
