@@ -378,4 +378,41 @@ def a_delete_of_an_equal_row_is_not_taken_for_an_outdated_one(shop):
     shop.apply("items", "set foreign_key_checks = 0; do split()")
 
 
+@scenario
+@only_on("9")
+def an_update_whose_trigger_cascades_to_its_row_is_repaired(shop):
+    for name, action in ("a", "set null"), ("b", "cascade"):
+        shop.source(f"""create table {name}_parents(id int primary key);
+            create table {name}(id int primary key, parent int, n int,
+                foreign key (parent) references {name}_parents(id) on delete {action});
+            insert into {name}_parents values (1);
+            insert into {name} values (1, 1, 0), (2, null, 0);
+            create trigger {name}_orphan before update on {name} for each row
+                delete from {name}_parents where id = old.parent""")
+    shop.start_copy("a", "b")
+    shop.apply("a b", "update a set n = 7", "update b set n = 7")
+
+
+@scenario
+@only_on("9")
+def a_cascading_column_is_renamed_twice_in_a_backlog(shop):
+    shop.source("""create table items(id int primary key, boss int,
+        foreign key (boss) references items(id) on delete set null);
+        insert into items values (1, 1), (2, 2)""")
+    shop.after_backlog("""alter table items rename column boss to chief;
+        delete from items where id = 1; alter table items rename column chief to boss""", "items")
+    assert [each["before"]["chief"] for each in shop.events("items", "d")] == [None]
+
+
+@scenario
+@only_on("9")
+def a_repeated_delete_in_a_table_without_a_key_is_repaired(shop):
+    shop.source("""create table items(id int unique, boss int,
+        foreign key (boss) references items(id) on delete cascade);
+        insert into items values (1, 1), (2, null)""")
+    shop.start_copy("items")
+    shop.apply("items", "delete from items where id = 1")
+    shop.until(lambda: shop.events("items", "t"), "a truncate event")
+
+
 main()

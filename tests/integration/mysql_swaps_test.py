@@ -440,4 +440,13 @@ def mysql_does_not_skip_invalid_json_in_a_swap(shop):
         shop.source(swap("items", "modify s json", "id, s"))
 
 
+@scenario
+@only_on("mariadb")
+def a_swap_gives_a_new_json_column_an_invalid_default(shop):
+    shop.source(ITEMS)
+    change = "add j json; alter table _items_gho alter j set default 'x'"
+    shop.after_backlog(swap("items", change, "id, n, s"), "items")
+    assert not shop.source("select * from items")
+
+
 main()

@@ -172,7 +172,16 @@ std::string find_engine(token_reader tokens) {
     return base::lower(tokens.peek().text);
 }
 
+// ALTER COLUMN may set or drop a default.
+void read_defaulted_column(token_reader tokens, statement& into) {
+    if (!tokens.accept("alter") || tokens.is("index key check constraint")) return;
+    tokens.accept("column");
+    tokens.skip("if exists");
+    into.defaulted_columns.push_back(tokens.take_column());
+}
+
 void read_alter_clause(token_reader& tokens, statement& into) {
+    read_defaulted_column(tokens, into);
     if (tokens.accept("add")) return read_add(tokens, into);
     if (tokens.accept("drop")) return read_drop(tokens, into);
     if (tokens.accept("rename")) return read_alter_rename(tokens, into);
@@ -230,13 +239,9 @@ void read_alter(token_reader& tokens, statement& into) {
         into.repartitions |= rest.is("by");
     }
     into.repartitions |= token_reader(tokens).find("partitioning");
-    bool sets_default = false;
-    bool names_json = false;
     while (!tokens.at_end()) {
         // The rest is a list of partitions.
         if (tokens.is("optimize rebuild analyze check")) break;
-        sets_default |= tokens.is("alter");
-        names_json |= has_json_check(tokens);
         // The further names of DROP PARTITION a, b look like unknown clauses, which does no harm.
         read_alter_clause(tokens, into);
         if (tokens.find(",")) tokens.take();
@@ -244,9 +249,8 @@ void read_alter(token_reader& tokens, statement& into) {
     // The server has parsed the statement with another sql_mode than it has logged.
     if (tokens.has_open_quote()) raise_effect(into, row_effect::replaces_rows);
     // The default may be that of the new column.
-    if (!sets_default || into.added_columns.empty()) return;
-    raise_effect(into, row_effect::changes_values);
-    into.may_drop_rows |= names_json;
+    if (!into.defaulted_columns.empty() && !into.added_columns.empty())
+        raise_effect(into, row_effect::changes_values);
 }
 
 void read_index_table(token_reader& tokens, statement& into) {

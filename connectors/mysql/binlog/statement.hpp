@@ -78,6 +78,7 @@ struct statement {
     std::vector<std::string> dropped_columns = {};
     std::vector<std::string> modified_columns = {};
     std::vector<column_definition> integer_columns = {};  // those of them that become integers
+    std::vector<std::string> defaulted_columns = {};      // named by ALTER COLUMN
     std::vector<std::string> renumbered_columns = {};     // with AUTO_INCREMENT, which replaces a 0
     std::vector<std::pair<std::string, std::string>> renamed_columns = {};
     bool has_hash_name = false;  // see is_hash_name()

@@ -323,24 +323,28 @@ void change_writer::follow_update() {
 }
 
 // An event's flags do not show which of its rows a cascade has changed.
-std::span<const cdc::cell> change_writer::follow_logged_cascades(table_state& table) {
-    const auto logged = rows_.before();
-    if (event_.op != cdc::operation::remove) {
-        const auto is_changed = [&](std::size_t index) { return has_changed(rows_, index); };
-        if (!logged.empty() && std::ranges::any_of(table_->referencing, is_changed))
-            cascaded_.add(table.id, logged, rows_.after());
-        else
-            cascaded_.forget(table.id, rows_.after());
-        return logged;
-    }
-    // Without a key, the delete may also be that of another row with the same values.
-    const bool has_key = !table_->layout->definition.key.empty();
-    const auto out = has_key ? cascaded_.remove(table.id, logged) : logged;
-    const bool is_ambiguous = !has_key && cascaded_.forget(table.id, logged);
-    if (cascaded_.take_overflow(table.id) || is_ambiguous)
+void change_writer::write_child_row(table_state& table, cdc::earlier_delivery delivered) {
+    auto before = rows_.before();
+    const bool is_delete = event_.op == cdc::operation::remove;
+    // An update has outdated new values too, and without a key an equal row may be the meant one.
+    const bool can_correct = is_delete && !table_->layout->definition.key.empty();
+    bool is_doubtful = !can_correct && !before.empty() && cascaded_.forget(table.id, before);
+    const auto is_changed = [&](std::size_t index) { return has_changed(rows_, index); };
+    if (can_correct)
+        before = cascaded_.remove(table.id, before);
+    else if (is_delete && table_->is_parent)
+        cascaded_.remove(table.id, before);
+    else if (!is_delete && !before.empty() && std::ranges::any_of(table_->referencing, is_changed))
+        cascaded_.add(table.id, before, rows_.after());
+    else if (!is_delete)
+        cascaded_.forget(table.id, rows_.after());
+    is_doubtful |= is_delete && cascaded_.take_overflow(table.id);
+    const bool is_repeated = is_delete && before.empty();
+    if (!is_repeated) write_captured_row(table, before, delivered);
+    // The truncate event must follow the row, which may no longer exist.
+    if (is_doubtful)
         with_.events.repair(table, row_effect::replaces_rows,
-                            "has a delete that may show outdated values after a cascade");
-    return out;
+                            "has a change that may show outdated values after a cascade");
 }
 
 void change_writer::write_row() {
@@ -355,10 +359,14 @@ void change_writer::write_row() {
         delivered == cdc::earlier_delivery::none)
         with_.requests.receive(cdc::signal_of_row(rows_.after()));
     if (!table_->is_captured) return;
-    auto& table = *table_->state;
-    const bool has_logged_cascades = !event_.may_omit_cascades && !table_->referencing.empty();
-    const auto before = has_logged_cascades ? follow_logged_cascades(table) : rows_.before();
-    if (event_.op == cdc::operation::remove && before.empty()) return;
+    if (!event_.may_omit_cascades && !table_->referencing.empty())
+        write_child_row(*table_->state, delivered);
+    else
+        write_captured_row(*table_->state, rows_.before(), delivered);
+}
+
+void change_writer::write_captured_row(table_state& table, std::span<const cdc::cell> before,
+                                       cdc::earlier_delivery delivered) {
     const auto note = [&] { with_.reads.note_change(table, author_, before, rows_.after()); };
     if (with_.reads.skips_changes(table, author_)) return note();
     // skipped.operations may leave out the first change, so the later ones are marked too.

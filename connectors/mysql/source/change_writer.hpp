@@ -44,8 +44,10 @@ class change_writer {
     result<> check_virtual_columns(bound_table& table, std::uint32_t server_id);
     void write_row();
     void follow_update();
-    // Returns the row before the change; empty if it has none, or a cascade has deleted it.
-    std::span<const cdc::cell> follow_logged_cascades(table_state& table);
+    // For a table whose rows the statement's logged cascades may have changed.
+    void write_child_row(table_state& table, cdc::earlier_delivery delivered);
+    void write_captured_row(table_state& table, std::span<const cdc::cell> before,
+                            cdc::earlier_delivery delivered);
     // Returns whether it has become a record.
     bool write_change(const cdc::row_change& change, cdc::earlier_delivery delivered);
 

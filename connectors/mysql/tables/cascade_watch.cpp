@@ -160,18 +160,23 @@ void cascade_watch::rename_table(const table_name& former, const table_name& nam
 }
 
 // A key keeps the former name too, because the catalog may have given it the later one already.
-void cascade_watch::rename_column(const table_name& parent, const std::string& former,
+void cascade_watch::rename_column(const table_name& table, const std::string& former,
                                   const std::string& name) {
-    for (const auto& child : std::set(graph_.children_of(parent))) {
+    const auto add_name = [&](std::vector<std::string>& columns) {
+        const auto has_column = [&](const std::string& wanted) {
+            return std::ranges::any_of(columns, [&](const auto& column) {
+                return base::equals_in_any_case(column, wanted);
+            });
+        };
+        if (has_column(former) && !has_column(name)) columns.push_back(name);
+    };
+    auto children = graph_.children_of(table);
+    if (graph_.keys().contains(table)) children.insert(table);
+    for (const auto& child : children) {
         auto keys = keys_of(child);
         for (auto& each : keys) {
-            const auto has_column = [&](const std::string& wanted) {
-                return std::ranges::any_of(each.parent_columns, [&](const auto& column) {
-                    return base::equals_in_any_case(column, wanted);
-                });
-            };
-            if (each.parent == parent && has_column(former) && !has_column(name))
-                each.parent_columns.push_back(name);
+            if (each.parent == table) add_name(each.parent_columns);
+            if (child == table) add_name(each.columns);
         }
         store_keys(child, std::move(keys));
     }

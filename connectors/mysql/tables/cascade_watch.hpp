@@ -45,8 +45,7 @@ class cascade_watch {
     void store_keys(const table_name& child, std::vector<cascading_key> keys);
     void keep_earlier_keys(const table_name& child);
     void rename_table(const table_name& former, const table_name& name);
-    void rename_column(const table_name& parent, const std::string& former,
-                       const std::string& name);
+    void rename_column(const table_name& table, const std::string& former, const std::string& name);
     void follow_constraints(const table_name& child, const statement& parsed);
 
     task_state& task_;

@@ -162,6 +162,11 @@ bool may_violate_constraint(const table_state& table, key_columns key,
     if (constraints &&
         (constraints->has_computed || std::ranges::any_of(constraints->checked, is_zoned)))
         return true;
+    // An added column gets its default in each row, and MariaDB checks that if it is JSON.
+    const auto is_added = [&](const std::string& name) {
+        return find_column(table, name) == nullptr;
+    };
+    if (std::ranges::any_of(parsed.defaulted_columns, is_added)) return true;
     // The tools may leave a renamed column out of their copy, so it loses its values too.
     auto emptied = parsed.dropped_columns;
     for (const auto& [former, name] : parsed.renamed_columns) {

@@ -119,7 +119,9 @@ TEST(mysql_statement, names_its_tables_in_any_spelling) {
     EXPECT_TRUE(parsed("alter table t alter check c enforced").may_drop_rows);
     EXPECT_TRUE(parsed("alter table t add n tinyint auto_increment, add key (n)").may_drop_rows);
     EXPECT_FALSE(parsed("alter table t add j json default null").may_drop_rows);
-    EXPECT_TRUE(parsed("alter table t add j json, alter j set default ''").may_drop_rows);
+    EXPECT_THAT(
+        parsed("alter table t alter index i visible, alter j set default ''").defaulted_columns,
+        testing::ElementsAre("j"));
     EXPECT_TRUE(parsed("alter table t add j json as (json_value(a, '$.a'))").may_drop_rows);
     EXPECT_EQ(parsed("alter table t add (period for p(a, b))").effect, row_effect::changes_values);
     for (const bool is_mariadb : {false, true}) {
