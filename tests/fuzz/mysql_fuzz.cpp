@@ -90,7 +90,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
         try_text(text_of(from.take_rest()));
     } else if (kind == json_input) {
         const auto document = text_of(from.take_piece());
-        const auto text = patched_json_text(document, text_of(from.take_rest()));
+        bool is_lossy = false;
+        const auto text = json_text(document, text_of(from.take_rest()), is_lossy);
         require(!text || weir::base::is_utf8(*text));
     } else {
         try_events(from, kind == mariadb_events);

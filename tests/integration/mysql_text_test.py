@@ -303,4 +303,17 @@ def a_negative_zero_is_one_key_in_snapshot_and_stream(shop):
     assert read["after"] == deleted["before"]
 
 
+@scenario
+@mysql_only
+def a_surrogate_in_json_is_a_problem(shop):
+    shop.source("""set sql_mode = ''; create table known(id int primary key, j json);
+        create table streamed like known;
+        insert into known values (1, json_array(_ucs2 x'd83d'))""")
+    shop.run()
+    shop.reports("shop.known has characters in column j that Unicode lacks")
+    shop.settle()
+    shop.source("insert into streamed select * from known")
+    shop.reports("shop.streamed has characters in column j")
+
+
 main()

@@ -185,8 +185,10 @@ std::string_view row_cursor::read_string(std::size_t index) {
 std::string_view row_cursor::read_json(std::size_t index, bool is_change) {
     const auto bytes = from_.take(from_.little(layout_->stored[index].size));
     if (!is_change) documents_[index] = bytes;
-    const auto text = is_change ? patched_json_text(documents_[index], bytes) : json_text(bytes);
+    bool is_lossy = false;
+    const auto text = json_text(documents_[index], is_change ? bytes : "", is_lossy);
     if (!text) from_.fail();
+    if (is_lossy) flaws_.lossy_columns.insert(index);
     return text ? memory_.copy(*text) : "";
 }
 

@@ -4,6 +4,7 @@
 
 #include "base/text/ascii.hpp"
 #include "base/text/numbers.hpp"
+#include "base/text/utf8.hpp"
 #include "connectors/mysql/server/charset_catalog.hpp"
 #include "connectors/mysql/values/cell_text.hpp"
 
@@ -178,6 +179,7 @@ std::optional<std::string_view> row_query::cell_text(std::size_t index, std::str
         case decimal:
             return memory.copy(without_zeros(raw));
         case json:
+            if (!base::is_utf8(raw)) flaws.lossy_columns.insert(index);
             // The server sends nothing for a text that exceeds max_allowed_packet.
             return raw.empty() ? std::nullopt : std::optional(memory.copy(raw));
         case float32:

@@ -125,7 +125,12 @@ void append_moment(std::string& out, const moment& value, bool has_day, bool has
 }
 
 // A value of an SQL type, with the number of that type.
-bool append_opaque(std::string& out, std::uint8_t type, std::string_view data) {
+void append_string(std::string& out, std::string_view text, bool& is_lossy) {
+    is_lossy |= !base::is_utf8(text);
+    base::json::append_quoted(out, text);
+}
+
+bool append_opaque(std::string& out, std::uint8_t type, std::string_view data, bool& is_lossy) {
     enum : std::uint8_t {
         timestamp = 7,
         date = 10,
@@ -144,7 +149,7 @@ bool append_opaque(std::string& out, std::uint8_t type, std::string_view data) {
         const auto value = unpack_moment(static_cast<std::int64_t>(from.little(8)), type != time);
         append_moment(out, value, type != time, type != date);
     } else if (type == var_string) {
-        base::json::append_quoted(out, data);
+        append_string(out, data, is_lossy);
     } else {
         constexpr std::size_t line_bytes = 57;
         auto text = "base64:type" + std::to_string(type) + ":";
@@ -155,7 +160,7 @@ bool append_opaque(std::string& out, std::uint8_t type, std::string_view data) {
     return !from.has_failed();
 }
 
-bool append_scalar(std::string& out, const json_node& node) {
+bool append_scalar(std::string& out, const json_node& node, bool& is_lossy) {
     byte_reader from(node.bytes);
     if (node.type == literal) {
         const auto which = from.byte();
@@ -170,28 +175,30 @@ bool append_scalar(std::string& out, const json_node& node) {
     } else if (node.type == real) {
         append_double(out, std::bit_cast<double>(from.little(8)));
     } else if (node.type == string) {
-        base::json::append_quoted(out, take_sized(from));
+        append_string(out, take_sized(from), is_lossy);
     } else {
         const auto type = from.byte();
-        if (node.type != opaque || !append_opaque(out, type, take_sized(from))) return false;
+        if (node.type != opaque || !append_opaque(out, type, take_sized(from), is_lossy))
+            return false;
     }
     return !from.has_failed();
 }
 
 // `size_max` stops a damaged document whose entries share their data.
-bool append_node(std::string& out, const json_node& node, int depth, std::size_t size_max) {
+bool append_node(std::string& out, const json_node& node, int depth, std::size_t size_max,
+                 bool& is_lossy) {
     if (depth > json_depth_max || out.size() > size_max) return false;
-    if (!node.is_container()) return append_scalar(out, node);
+    if (!node.is_container()) return append_scalar(out, node, is_lossy);
     out += node.is_object() ? '{' : '[';
     std::string_view separator;
     const auto append_child = [&](std::string_view key, const json_node& child) {
         out += separator;
         separator = ", ";
         if (node.is_object()) {
-            base::json::append_quoted(out, key);
+            append_string(out, key, is_lossy);
             out += ": ";
         }
-        return append_node(out, child, depth + 1, size_max);
+        return append_node(out, child, depth + 1, size_max, is_lossy);
     };
     const bool is_valid =
         node.is_expanded ? std::ranges::all_of(
@@ -287,18 +294,15 @@ bool apply_change(json_node& root, byte_reader& changes) {
 
 }  // namespace
 
-std::optional<std::string> json_text(std::string_view document) {
-    return patched_json_text(document, {});
-}
-
-std::optional<std::string> patched_json_text(std::string_view document, std::string_view changes) {
+std::optional<std::string> json_text(std::string_view document, std::string_view changes,
+                                     bool& is_lossy) {
     auto root = root_of(document);
     for (byte_reader from(changes); !from.at_end();) {
         if (!apply_change(root, from)) return std::nullopt;
     }
     std::string out;
     const auto size_max = 16 * (document.size() + changes.size()) + 64;
-    if (!append_node(out, root, 0, size_max)) return std::nullopt;
+    if (!append_node(out, root, 0, size_max, is_lossy)) return std::nullopt;
     return out;
 }
 

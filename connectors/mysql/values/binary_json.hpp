@@ -7,9 +7,9 @@
 
 namespace weir::connectors::mysql {
 
-// Nothing if the document is damaged.
-std::optional<std::string> json_text(std::string_view document);
-// The same after the changes of a partial update (binlog_row_value_options = PARTIAL_JSON).
-std::optional<std::string> patched_json_text(std::string_view document, std::string_view changes);
+// Applies the changes of a partial update (binlog_row_value_options = PARTIAL_JSON), if there are
+// any. Nothing if the input is damaged. Sets `is_lossy` if it replaces invalid UTF-8.
+std::optional<std::string> json_text(std::string_view document, std::string_view changes,
+                                     bool& is_lossy);
 
 }  // namespace weir::connectors::mysql
