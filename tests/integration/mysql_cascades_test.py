@@ -415,4 +415,20 @@ def a_repeated_delete_in_a_table_without_a_key_is_repaired(shop):
     shop.until(lambda: shop.events("items", "t"), "a truncate event")
 
 
+@scenario
+@only_on("9")
+def an_outdated_update_may_repeat_the_first_cascade(shop):
+    shop.source("""create table parents(id int primary key); insert into parents values (1), (2);
+        create table items(id int primary key, a int, b int,
+            foreign key (a) references parents(id) on delete set null,
+            foreign key (b) references parents(id) on delete set null);
+        insert into items values (1, 1, 2);
+        create trigger orphan before update on items for each row
+            delete from parents where id in (old.a, old.b)""")
+    shop.start_copy("items")
+    shop.source("update items set a = null")
+    shop.settle()
+    shop.equal("items")
+
+
 main()

@@ -52,14 +52,8 @@ cascaded_rows::row cascaded_rows::remove(std::uint32_t table, row logged) {
     return out;
 }
 
-void cascaded_rows::forget(std::uint32_t table, row values) {
-    if (!successors_.empty()) successors_.erase(packed_row(table, values));
-}
-
-bool cascaded_rows::contradicts(std::uint32_t table, row before, row after) const {
-    if (successors_.empty()) return false;
-    const auto found = successors_.find(packed_row(table, before));
-    return found != successors_.end() && found->second != packed_row(table, after);
+bool cascaded_rows::forget(std::uint32_t table, row values) {
+    return !successors_.empty() && successors_.erase(packed_row(table, values)) > 0;
 }
 
 cascaded_rows::row cascaded_rows::latest(std::uint32_t table, row logged) {

@@ -21,11 +21,8 @@ class cascaded_rows {
 
     // A cascade has updated a row.
     void add(std::uint32_t table, row before, row after);
-    // A row has got these values, so they are no longer outdated.
-    void forget(std::uint32_t table, row values);
-    // Whether a row with the values `before` has changed already, other than by an update to
-    // `after`.
-    bool contradicts(std::uint32_t table, row before, row after) const;
+    // These values are not outdated from now on. Returns whether they were.
+    bool forget(std::uint32_t table, row values);
     // Deletes a row. Returns its last values, which live until the next call; none if it was
     // deleted before.
     row remove(std::uint32_t table, row logged);

@@ -22,7 +22,7 @@ TEST(mysql_cascaded_rows, follow_a_row_through_updates_to_its_delete) {
     EXPECT_EQ(text_of(rows.remove(2, row_of("a"))), "a");
     EXPECT_EQ(text_of(rows.remove(1, row_of("a"))), "c");
     EXPECT_EQ(text_of(rows.remove(1, row_of("a"))), "deleted");
-    rows.forget(1, row_of("a"));
+    EXPECT_TRUE(rows.forget(1, row_of("a")));
     EXPECT_EQ(text_of(rows.remove(1, row_of("a"))), "a");
 }
 
@@ -32,17 +32,6 @@ TEST(mysql_cascaded_rows, accept_a_row_that_returns_to_its_values) {
     rows.add(1, row_of("b"), row_of("a"));
     rows.add(1, row_of("a"), row_of("a"));
     EXPECT_EQ(text_of(rows.remove(1, row_of("a"))), "a");
-}
-
-TEST(mysql_cascaded_rows, accept_the_same_update_of_an_equal_row) {
-    cascaded_rows rows;
-    rows.add(1, row_of("a"), row_of("b"));
-    EXPECT_FALSE(rows.contradicts(1, row_of("a"), row_of("b")));
-    EXPECT_FALSE(rows.contradicts(1, row_of("b"), row_of("c")));
-    EXPECT_TRUE(rows.contradicts(1, row_of("a"), row_of("c")));
-    EXPECT_TRUE(rows.contradicts(1, row_of("a"), {}));
-    rows.remove(1, row_of("b"));
-    EXPECT_TRUE(rows.contradicts(1, row_of("b"), {}));
 }
 
 TEST(mysql_cascaded_rows, report_only_lost_updates_as_an_overflow) {
