@@ -378,4 +378,22 @@ def a_table_of_an_unknown_engine_is_converted(shop):
     shop.equal("b")
 
 
+@scenario
+def a_view_follows_a_table_back_to_its_former_types(shop):
+    """The records of a backlog share their timestamp, and are in several partitions."""
+    def create(kind, row):
+        return f"""drop table if exists items; create table items(id int primary key, v {kind});
+            insert into items values {row};"""
+    shop.source(create("decimal(9, 2)", (1, 1)))
+    shop.capture = {"partitions": 4}
+    view = shop.add("sums", "id", 'select id, sum(v) as v from "shop.shop.items" group by id')
+    shop.run()
+    shop.shows(view, [{"id": 1, "v": 1}])
+    for key in range(2, 6):
+        shop.weir.stop()
+        shop.source(create("int", (1, 1)) + create("decimal(9, 2)", (key, 2.75)))
+        shop.run()
+        shop.shows(view, [{"id": key, "v": 2.75}])
+
+
 main()

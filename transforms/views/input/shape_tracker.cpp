@@ -6,6 +6,7 @@
 
 #include "base/crc32c.hpp"
 #include "base/text/lists.hpp"
+#include "base/text/numbers.hpp"
 #include "connect/data/generated_key.hpp"
 #include "transforms/sql/records/column_decoder.hpp"
 
@@ -23,6 +24,19 @@ name_list member_names(const sql::json& object) {
 std::string_view text_member(const sql::json& object, std::string_view name) {
     const auto* found = sql::json_member(object, name);
     return found != nullptr && found->kind == WEIR_STRING ? data::text(*found) : "";
+}
+
+change_order order_of(const sql::decoded_record& value) {
+    change_order out = {value.record->partition};
+    const auto* source =
+        value.event == nullptr ? nullptr : data::find_field(*value.event, "source");
+    const auto* offset = source == nullptr ? nullptr : data::find_field(*source, "pos");
+    if (offset == nullptr) return out;
+    out.binlog_file = text_member(*source, "file");
+    if (offset->kind == WEIR_INT64) out.binlog_offset = offset->of.integer;
+    if (offset->kind == WEIR_JSON)
+        out.binlog_offset = base::parse_number<std::int64_t>(data::text(*offset)).value_or(0);
+    return out;
 }
 
 // A key that is no JSON object is the column _key.
@@ -90,6 +104,7 @@ void shape_tracker::learn_first(const input_record& record) {
     is_keyless = !key || key->starts_with(data::generated_key_prefix);
     if (is_table && !is_keyless) shape.key = key_names(record);
     newest_ms_ = value.record->timestamp_ms;
+    shape_order_ = order_of(value);
     seen_ = {checksum_of(record, is_table)};
 }
 
@@ -152,10 +167,21 @@ bool shape_tracker::fits_key(const input_record& record) {
     return true;
 }
 
+// A table may return to a former shape within a millisecond, as in a backlog.
+bool shape_tracker::may_be_earlier(const input_record& record, const std::string& checksum) const {
+    if (!has_name(seen_, checksum)) return false;
+    if (!is_captured) return true;
+    const auto order = order_of(record.value);
+    if (order.partition == shape_order_.partition) return false;
+    return shape_order_.binlog_file.empty() ||
+           std::tie(order.binlog_file, order.binlog_offset) <=
+               std::tie(shape_order_.binlog_file, shape_order_.binlog_offset);
+}
+
 bool shape_tracker::is_outdated(const input_record& record) const {
     const auto time_ms = record.value.record->timestamp_ms;
     return record.is_read_again || time_ms < newest_ms_ ||
-           (time_ms == newest_ms_ && has_name(seen_, checksum_of(record, true)));
+           (time_ms == newest_ms_ && may_be_earlier(record, checksum_of(record, true)));
 }
 
 bool shape_tracker::take_schema(const sql::decoded_record& record, bool keeps_columns) {
@@ -216,7 +242,10 @@ result<bool> shape_tracker::learn(const input_record& record, bool is_table) {
     const bool is_current = shape.schema && record.value.schema &&
                             shape.schema->columns == record.value.schema->columns;
     if (!is_table || is_current) known_schema_ = record.value.schema;
-    if (has_name(seen_, checksum) && (!is_table || time_ms == newest_ms_)) return has_renamed;
+    if (is_table ? time_ms == newest_ms_ && may_be_earlier(record, checksum)
+                 : has_name(seen_, checksum))
+        return has_renamed;
+    shape_order_ = order_of(record.value);
     add_name(seen_, checksum);
     newest_ms_ = time_ms;
     const bool changes_key = is_table && !has_key_of(record);

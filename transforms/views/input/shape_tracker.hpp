@@ -14,6 +14,13 @@ struct input_record {
     bool is_read_again;
 };
 
+// Orders changes of one table that have the same timestamp, where that is possible.
+struct change_order {
+    std::int32_t partition = -1;
+    std::string binlog_file = {};  // empty unless it is from MySQL
+    std::int64_t binlog_offset = 0;
+};
+
 class shape_tracker {
   public:
     void write(std::string& to) const;
@@ -56,6 +63,8 @@ class shape_tracker {
     bool is_keyless = false;
 
   private:
+    // Whether a record with the time `newest_ms_` may precede the one that gave the shape.
+    bool may_be_earlier(const input_record& record, const std::string& checksum) const;
     void learn_first(const input_record& record);
     result<void> check_key(const input_record& record) const;
     bool take_schema(const sql::decoded_record& record, bool keeps_columns);
@@ -63,6 +72,7 @@ class shape_tracker {
     sql::schema_pointer known_schema_;
     bool has_renamed_ = false;    // since the last learn()
     std::int64_t newest_ms_ = 0;  // of the records that have the shape
+    change_order shape_order_;    // of the record that gave the shape; not stored
     name_list seen_;              // checksums of the shapes that it has had
 };
 
