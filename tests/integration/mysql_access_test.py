@@ -332,4 +332,18 @@ def check_warns_of_partial_json_updates(shop):
     assert "binlog_row_value_options" not in shop.check(shop.text(), "--connect")[1]
 
 
+@scenario
+def a_list_in_one_binlog_filter_is_a_problem(shop):
+    server = shop.use_own_server("--binlog-do-db=shop,crm")
+    status, output = shop.check(shop.text(), "--connect")
+    assert status == 0 and "in one option" in output, output
+    shop.run()
+    shop.reports("binlog_do_db is shop,crm", "in one option")
+    server.kill()
+    server.options = ["--binlog-do-db=shop", "--binlog-do-db=crm"]
+    server.start()
+    shop.settle()
+    shop.until(lambda: not shop.source_problems(), "a change has ended the problem")
+
+
 main()

@@ -5,6 +5,7 @@
 #include "base/text/java_hash.hpp"
 #include "base/text/lists.hpp"
 #include "base/text/numbers.hpp"
+#include "base/text/unicode_case.hpp"
 
 namespace weir::connectors::mysql {
 namespace {
@@ -99,8 +100,11 @@ std::string_view server_facts::variable(std::string_view name) const {
 }
 
 bool server_facts::hides_database(std::string_view name) const {
+    const bool ignores_case = !is_mariadb && variable("lower_case_table_names") != "0";
     const auto lists = [&](const std::string& names) {
-        return std::ranges::count(base::split(names, ','), name) > 0;
+        return std::ranges::any_of(base::split(names, ','), [&](std::string_view each) {
+            return ignores_case ? base::equals_in_any_case(each, name) : each == name;
+        });
     };
     return included_databases.empty() ? lists(ignored_databases) : !lists(included_databases);
 }

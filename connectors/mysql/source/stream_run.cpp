@@ -121,6 +121,22 @@ result<> stream_run::watch_grants() {
     return {};
 }
 
+// Only a change in the stream shows that binlog_do_db does not hide its database.
+void stream_run::watch_filter() {
+    const auto doubt = filter_doubt(task_.facts);
+    task_.filter_problem.clear();
+    if (doubt.empty()) return;
+    std::map<std::string, bool> has_changes;  // by database
+    for (const auto& [name, table] : task_.tables.all()) {
+        if (table.is_present) has_changes[name.database] |= table.topic.has_changes;
+    }
+    for (const auto& [database, is_logged] : has_changes) {
+        if (!is_logged)
+            task_.filter_problem =
+                doubt + ". Otherwise the next change in " + database + " ends this problem";
+    }
+}
+
 // The changes from before the restart must not follow the truncate event.
 void stream_run::repair_stale_tables() {
     if (stream_.place() < task_.facts.end.place()) return;
@@ -134,6 +150,7 @@ void stream_run::repair_stale_tables() {
 result<> stream_run::watch_server() {
     if (task_.now_us - watched_us_ < watch_every_us) return {};
     watched_us_ = task_.now_us;
+    watch_filter();
     if (auto watched = watch_end(); !watched) return watched;
     if (auto watched = watch_flushing(); !watched) return watched;
     if (task_.stored.by_gtid && !task_.facts.is_mariadb) {

@@ -42,6 +42,7 @@ class stream_run {
     result<> watch_flushing();
     result<> watch_gtids();
     result<> watch_grants();
+    void watch_filter();
     void repair_stale_tables();
     result<> watch_server();
     result<> check_origin();

@@ -128,7 +128,7 @@ void task_report::set_problem() {
     const auto& doubt = task_.stored.doubt;
     const std::tuple version(task_.tables.status_version(), history_.version, doubt,
                              task_.facts.replica.fault + task_.cascade_problem +
-                                 task_.grant_problem + task_.signal_problem);
+                                 task_.grant_problem + task_.signal_problem + task_.filter_problem);
     if (std::exchange(problem_version_, version) == version)
         return task_.host.set_problem(problem_);
     problem_.clear();
@@ -146,6 +146,8 @@ void task_report::set_problem() {
     if (!task_.facts.replica.fault.empty()) add(task_.facts.replica.fault);
     if (!task_.cascade_problem.empty() && !task_.settings.accepts_differences)
         add(task_.cascade_problem);
+    if (!task_.filter_problem.empty() && !task_.settings.accepts_differences)
+        add(task_.filter_problem);
     if (!task_.grant_problem.empty()) add(task_.grant_problem);
     if (!task_.signal_problem.empty()) add(task_.signal_problem);
     if (!topic_problem_.empty()) add(topic_problem_);

@@ -39,6 +39,7 @@ struct task_state {
     std::map<table_name, std::string> key_problems = {};
     std::string cascade_problem = {};
     std::string signal_problem = {};
+    std::string filter_problem = {};          // binlog_do_db may hide a database
     std::string grant_problem = {};           // the user may read no table of a pattern
     std::set<table_name> listed_tables = {};  // the captured ones, when connecting
     bool may_hide_tables = false;             // the user's grants do not cover the option `tables`

@@ -124,12 +124,12 @@ void append_moment(std::string& out, const moment& value, bool has_day, bool has
     out += '"';
 }
 
-// A value of an SQL type, with the number of that type.
 void append_string(std::string& out, std::string_view text, bool& is_lossy) {
     is_lossy |= !base::is_utf8(text);
     base::json::append_quoted(out, text);
 }
 
+// A value of an SQL type, with the number of that type.
 bool append_opaque(std::string& out, std::uint8_t type, std::string_view data, bool& is_lossy) {
     enum : std::uint8_t {
         timestamp = 7,

@@ -47,5 +47,14 @@ TEST(mysql_findings, refuse_a_mariadb_whose_places_do_not_serve_as_marks) {
     EXPECT_TRUE(refusals(server).contains("binlog_storage_engine"));
 }
 
+TEST(mysql_findings, match_a_binlog_filter_in_the_case_that_the_server_uses) {
+    auto server = prepared_server(80400);
+    server.ignored_databases = "Shop";
+    for (const std::string mode : {"0", "1"}) {
+        server.variables["lower_case_table_names"] = mode;
+        EXPECT_EQ(server.hides_database("shop"), mode == "1");
+    }
+}
+
 }  // namespace
 }  // namespace weir::connectors::mysql
