@@ -326,7 +326,7 @@ void change_writer::follow_update() {
 void change_writer::write_child_row(table_state& table, cdc::earlier_delivery delivered) {
     auto before = rows_.before();
     const bool is_delete = event_.op == cdc::operation::remove;
-    // An update has outdated new values too, and without a key an equal row may be the meant one.
+    // An update has outdated new values too. Without a key, a delete may be that of an equal row.
     const bool can_correct = is_delete && !table_->layout->definition.key.empty();
     bool is_doubtful = !can_correct && !before.empty() && cascaded_.forget(table.id, before);
     const auto is_changed = [&](std::size_t index) { return has_changed(rows_, index); };

@@ -143,7 +143,7 @@ void stream_run::repair_stale_tables() {
     for (const auto& name : std::exchange(task_.stored.stale_tables, {})) {
         if (auto* table = task_.tables.find(name); table != nullptr)
             events_.repair(*table, row_effect::replaces_rows,
-                           "may have changed without events at a restart or crash of the server");
+                           "may have changed without events at a restart, crash or failover");
     }
 }
 
