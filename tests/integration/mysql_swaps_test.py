@@ -344,7 +344,8 @@ def a_mask_covers_the_table_of_pt_osc_under_any_name(shop):
                           "--no-swap-tables", *options)
         assert done.returncode == 0, done.stdout
     shop.settle()
-    assert [each["after"]["address"] for each in shop.events("copy")] == ["****"]
+    # The ALTER starts a read, which may deliver the row again.
+    assert {each["after"]["address"] for each in shop.events("copy")} == {"****"}
     assert "shop._u" not in shop.weir.page("/metrics") + shop.weir.log()
 
 

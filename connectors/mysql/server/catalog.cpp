@@ -237,8 +237,10 @@ result<described_table> describe_table(session& server, const table_name& name) 
 }
 
 // MariaDB hides its constraints in information_schema from a user who may only read.
-result<constrained_columns> read_constraints(session& server, const table_name& name) {
+result<std::optional<constrained_columns>> read_constraints(session& server,
+                                                            const table_name& name) {
     const auto text = read_create_text(server, name);
+    if (!text && text.error().code == server_code::table_denied) return std::nullopt;
     if (!text) return pass(text);
     return read_constrained_columns(token_reader(*text, 0, name.database));
 }

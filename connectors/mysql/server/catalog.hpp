@@ -42,8 +42,9 @@ struct generated_column {
 result<std::vector<generated_column>> list_generated_columns(session& server,
                                                              const table_name& name);
 
-// Empty if the table does not exist.
-result<constrained_columns> read_constraints(session& server, const table_name& name);
+// Nothing if the user has grants only on columns. Empty if the table does not exist.
+result<std::optional<constrained_columns>> read_constraints(session& server,
+                                                            const table_name& name);
 
 // Whether it is a view, or has a trigger that the user can see.
 result<bool> writes_other_tables(session& server, const table_name& name);

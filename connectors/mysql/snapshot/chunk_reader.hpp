@@ -36,7 +36,7 @@ struct chunk {
     row_flaws flaws = {};
     bool is_view = false;     // see described_table
     std::string engine = {};  // likewise
-    constrained_columns constraints = {};
+    std::optional<constrained_columns> constraints = {};
     bool ends_table = false;
     bool ends_snapshot = false;  // no later table of the snapshot has rows
     std::optional<error> failure = {};
@@ -82,8 +82,8 @@ class chunk_reader {
     reader_settings settings_;
     charset_catalog charsets_;
     visible_place visible_;
-    std::string engine_;                     // of the job's table
-    constrained_columns constraints_;        // likewise
+    std::string engine_;                              // of the job's table
+    std::optional<constrained_columns> constraints_;  // likewise
     std::vector<std::uint16_t> chosen_key_;  // the record key, unless it is the table's own
     std::unique_ptr<session> second_;
     std::mutex mutex_;  // for what follows, and for replacing the sessions
