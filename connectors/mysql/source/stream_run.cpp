@@ -130,11 +130,11 @@ void stream_run::watch_filter() {
     for (const auto& [name, table] : task_.tables.all()) {
         if (table.is_present) has_changes[name.database] |= table.topic.has_changes;
     }
-    for (const auto& [database, is_logged] : has_changes) {
-        if (!is_logged)
-            task_.filter_problem =
-                doubt + ". Otherwise the next change in " + database + " ends this problem";
-    }
+    const auto idle =
+        std::ranges::find_if(has_changes, [](const auto& each) { return !each.second; });
+    if (idle == has_changes.end()) return;
+    task_.filter_problem =
+        doubt + ". Otherwise the next change in " + idle->first + " ends this problem";
 }
 
 // The changes from before the restart must not follow the truncate event.
