@@ -77,7 +77,7 @@ struct statement {
     std::vector<std::string> added_columns = {};
     std::vector<std::string> dropped_columns = {};
     std::vector<std::string> modified_columns = {};
-    std::vector<column_definition> integer_columns = {};  // those of them that become integers
+    std::vector<column_definition> integer_columns = {};  // the new types, if they are integers
     std::vector<std::string> defaulted_columns = {};      // named by ALTER COLUMN
     std::vector<std::string> renumbered_columns = {};     // with AUTO_INCREMENT, which replaces a 0
     std::vector<std::pair<std::string, std::string>> renamed_columns = {};

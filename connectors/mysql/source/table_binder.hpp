@@ -16,7 +16,7 @@ struct bound_table : table_interest {
     bool is_parent = false;
     bool has_checked_virtual_columns = false;
     std::vector<std::size_t> referenced = {};   // the columns whose updates cascade
-    std::vector<std::size_t> referencing = {};  // those of its own cascading keys
+    std::vector<std::size_t> referencing = {};  // the columns of its cascading foreign keys
     // Set once its definition is adopted.
     table_state* state = nullptr;
     std::shared_ptr<const cdc::relation> relation = {};

@@ -21,7 +21,7 @@ class cascaded_rows {
 
     // A cascade has updated a row.
     void add(std::uint32_t table, row before, row after);
-    // These values are not outdated from now on. Returns whether they were.
+    // Forgets the change of a row with these values. Returns whether there was one.
     bool forget(std::uint32_t table, row values);
     // Deletes a row. Returns its last values, which live until the next call; none if it was
     // deleted before.

@@ -63,7 +63,7 @@ class shape_tracker {
     bool is_keyless = false;
 
   private:
-    // Whether a record with the time `newest_ms_` may precede the one that gave the shape.
+    // For equal timestamps: whether the record may be older than the one that set `shape`.
     bool may_be_earlier(const input_record& record, const std::string& checksum) const;
     void learn_first(const input_record& record);
     result<void> check_key(const input_record& record) const;
@@ -72,7 +72,7 @@ class shape_tracker {
     sql::schema_pointer known_schema_;
     bool has_renamed_ = false;    // since the last learn()
     std::int64_t newest_ms_ = 0;  // of the records that have the shape
-    change_order shape_order_;    // of the record that gave the shape; not stored
+    change_order shape_order_;    // of the record that set `shape`; not stored
     name_list seen_;              // checksums of the shapes that it has had
 };
 
