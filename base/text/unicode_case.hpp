@@ -1,6 +1,7 @@
 // unicode_case: the case of all letters, where `ascii` knows only A to Z. Pure.
 #pragma once
 
+#include <algorithm>
 #include <string>
 #include <string_view>
 
@@ -16,5 +17,10 @@ inline std::string unicode_lower(std::string_view text) {
 }
 
 bool equals_in_any_case(std::string_view one, std::string_view other);
+
+bool contains_in_any_case(const auto& texts, std::string_view wanted) {
+    return std::ranges::any_of(
+        texts, [&](std::string_view each) { return equals_in_any_case(each, wanted); });
+}
 
 }  // namespace weir::base

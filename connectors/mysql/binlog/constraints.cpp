@@ -53,8 +53,7 @@ constrained_columns read_constrained_columns(token_reader tokens) {
         }
     }
     const auto is_generated = [&](const std::string& name) {
-        return std::ranges::any_of(
-            generated, [&](const auto& each) { return base::equals_in_any_case(each, name); });
+        return base::contains_in_any_case(generated, name);
     };
     out.has_computed |= std::ranges::any_of(out.keyed, is_generated) ||
                         std::ranges::any_of(out.checked, is_generated);

@@ -163,12 +163,9 @@ void cascade_watch::rename_table(const table_name& former, const table_name& nam
 void cascade_watch::rename_column(const table_name& table, const std::string& former,
                                   const std::string& name) {
     const auto add_name = [&](std::vector<std::string>& columns) {
-        const auto has_column = [&](const std::string& wanted) {
-            return std::ranges::any_of(columns, [&](const auto& column) {
-                return base::equals_in_any_case(column, wanted);
-            });
-        };
-        if (has_column(former) && !has_column(name)) columns.push_back(name);
+        if (base::contains_in_any_case(columns, former) &&
+            !base::contains_in_any_case(columns, name))
+            columns.push_back(name);
     };
     auto children = graph_.children_of(table);
     if (graph_.keys().contains(table)) children.insert(table);

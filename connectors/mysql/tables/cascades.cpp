@@ -33,9 +33,7 @@ const std::set<table_name>& cascade_graph::children_of(const table_name& parent)
 void cascade_graph::follow(const table_name& parent, bool is_delete,
                            const std::vector<std::string>* columns, walk& into) const {
     const auto has_changed = [&](const std::string& name) {
-        return columns == nullptr || std::ranges::any_of(*columns, [&](const auto& each) {
-                   return base::equals_in_any_case(each, name);
-               });
+        return columns == nullptr || base::contains_in_any_case(*columns, name);
     };
     for (const auto& child : children_of(parent)) {
         for (const auto& key : keys_.at(child)) {

@@ -67,11 +67,8 @@ bool leave_engine(const task_state& task, table_state& table, const std::string&
 
 // Does not ask the catalog, which may be ahead of the stream.
 bool may_have_column(const table_state& table, const std::string& column) {
-    const auto is_same = [&](const std::string& each) {
-        return base::equals_in_any_case(each, column);
-    };
     return !table.definition || table.ddl.has_unknown_columns || table.ddl.may_be_unlogged ||
-           std::ranges::any_of(table.ddl.added_columns, is_same) ||
+           base::contains_in_any_case(table.ddl.added_columns, column) ||
            has_column(*table.definition, column);
 }
 

@@ -32,11 +32,6 @@ bool is_clear(const table_state& table, std::string_view column) {
     return std::ranges::count(table.rules.clear_columns, base::unicode_lower(column)) > 0;
 }
 
-bool has_name(std::span<const std::string> names, std::string_view name) {
-    return std::ranges::any_of(
-        names, [&](const auto& each) { return base::equals_in_any_case(each, name); });
-}
-
 // Whether a key may have the whole value.
 bool is_shown(const cdc::column_plan& plan) {
     return plan.change == nullptr || plan.change->is == kind::truncate;
@@ -111,7 +106,7 @@ std::vector<std::string> followed_columns(const table_state& table) {
 void expect_columns(std::vector<std::string>& expected, const statement& parsed) {
     const auto before = expected;
     for (const auto& [former, name] : parsed.renamed_columns) {
-        if (has_name(before, former)) expected.push_back(name);
+        if (base::contains_in_any_case(before, former)) expected.push_back(name);
     }
     if (!parsed.may_exist) std::ranges::copy(parsed.added_columns, std::back_inserter(expected));
 }
@@ -120,7 +115,8 @@ std::string unexpected_columns(const table_state& table, const table_definition&
     if (table.ddl.expected_columns.empty()) return {};
     std::vector<std::string> names;
     for (const auto& each : next.columns) {
-        if (!has_name(table.ddl.expected_columns, each.name)) names.push_back(each.name);
+        if (!base::contains_in_any_case(table.ddl.expected_columns, each.name))
+            names.push_back(each.name);
     }
     return base::join(names, ", ");
 }

@@ -11,14 +11,9 @@
 namespace weir::connectors::mysql {
 namespace {
 
-bool lists(const auto& names, const std::string& name) {
-    return std::ranges::any_of(
-        names, [&](const std::string& each) { return base::equals_in_any_case(each, name); });
-}
-
 bool modifies(const statement& parsed, const column_definition& column) {
     return (parsed.converts_text && !column.charset.empty()) ||
-           lists(parsed.modified_columns, column.name);
+           base::contains_in_any_case(parsed.modified_columns, column.name);
 }
 
 // information_schema shows ? for a character beyond U+FFFF.
@@ -184,14 +179,15 @@ bool may_violate_constraint(const table_state& table, key_columns key,
         return true;
     for (std::size_t index = 0; index < columns.size(); ++index) {
         const auto& column = columns[index];
-        const bool is_emptied = lists(emptied, column.name);
+        const bool is_emptied = base::contains_in_any_case(emptied, column.name);
         if (!is_emptied && !modifies(parsed, column)) continue;
-        if (lists(constraints->checked, column.name)) return true;
+        if (base::contains_in_any_case(constraints->checked, column.name)) return true;
         const bool is_key = std::ranges::count(key, index) > 0;
-        if (!is_key && !lists(constraints->keyed, column.name)) continue;
+        if (!is_key && !base::contains_in_any_case(constraints->keyed, column.name)) continue;
         if (is_emptied || !widens_integer(parsed, column)) return true;
         // A new number for a 0 may be a duplicate. Only the record key is known to have no 0.
-        if (!is_key && lists(parsed.renumbered_columns, column.name)) return true;
+        if (!is_key && base::contains_in_any_case(parsed.renumbered_columns, column.name))
+            return true;
     }
     return false;
 }
