@@ -322,27 +322,19 @@ void change_writer::follow_update() {
                            table_->name);
 }
 
-// An event's flags do not show which of its rows a cascade has changed.
 void change_writer::write_child_row(table_state& table, cdc::earlier_delivery delivered) {
-    auto before = rows_.before();
-    const bool is_delete = event_.op == cdc::operation::remove;
-    // An update has outdated new values too. Without a key, a delete may be that of an equal row.
-    const bool can_correct = is_delete && !table_->layout->definition.key.empty();
-    bool is_doubtful = !can_correct && !before.empty() && cascaded_.forget(table.id, before);
     const auto is_changed = [&](std::size_t index) { return has_changed(rows_, index); };
-    if (can_correct)
-        before = cascaded_.remove(table.id, before);
-    else if (is_delete && table_->is_parent)
-        cascaded_.remove(table.id, before);
-    else if (!is_delete && !before.empty() && std::ranges::any_of(table_->referencing, is_changed))
-        cascaded_.add(table.id, before, rows_.after());
-    else if (!is_delete)
-        cascaded_.forget(table.id, rows_.after());
-    is_doubtful |= is_delete && cascaded_.take_overflow(table.id);
-    const bool is_repeated = is_delete && before.empty();
-    if (!is_repeated) write_captured_row(table, before, delivered);
+    const auto corrected = cascaded_.follow(
+        {.table = table.id,
+         .before = rows_.before(),
+         .after = rows_.after(),
+         .has_key = !table_->layout->definition.key.empty(),
+         .is_parent = table_->is_parent,
+         .changes_foreign_key = event_.op == cdc::operation::update &&
+                                std::ranges::any_of(table_->referencing, is_changed)});
+    if (!corrected.is_repeated) write_captured_row(table, corrected.before, delivered);
     // The truncate event must follow the row, which may no longer exist.
-    if (is_doubtful)
+    if (corrected.is_doubtful)
         with_.events.repair(table, row_effect::replaces_rows,
                             "has a change that may show outdated values after a cascade");
 }

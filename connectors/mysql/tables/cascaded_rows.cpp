@@ -22,6 +22,27 @@ std::string packed_row(std::uint32_t table, cascaded_rows::row values) {
 
 }  // namespace
 
+cascaded_rows::correction cascaded_rows::follow(const change& logged) {
+    const auto table = logged.table;
+    const bool is_delete = logged.after.empty();
+    correction out = {.before = logged.before};
+    if (is_delete && logged.has_key) {
+        out.before = remove(table, logged.before);
+        out.is_repeated = out.before.empty();
+    } else {
+        // An update has outdated new values too. Without a key, the earlier change may be that of
+        // an equal row.
+        out.is_doubtful = !logged.before.empty() && erase(table, logged.before) > 0;
+        if (is_delete && logged.is_parent) remove(table, logged.before);
+        if (logged.changes_foreign_key)
+            add(table, logged.before, logged.after);
+        else if (!is_delete)
+            erase(table, logged.after);
+    }
+    if (is_delete && overflowed_.erase(table) > 0) out.is_doubtful = true;
+    return out;
+}
+
 void cascaded_rows::make_room() {
     if (bytes_ <= bytes_max_) return;
     overflowed_.merge(std::exchange(updated_, {}));
@@ -52,8 +73,8 @@ cascaded_rows::row cascaded_rows::remove(std::uint32_t table, row logged) {
     return out;
 }
 
-bool cascaded_rows::forget(std::uint32_t table, row values) {
-    return !successors_.empty() && successors_.erase(packed_row(table, values)) > 0;
+std::size_t cascaded_rows::erase(std::uint32_t table, row values) {
+    return successors_.empty() ? 0 : successors_.erase(packed_row(table, values));
 }
 
 cascaded_rows::row cascaded_rows::latest(std::uint32_t table, row logged) {

@@ -12,25 +12,37 @@
 
 namespace weir::connectors::mysql {
 
-// `table` is any number that identifies a table.
 class cascaded_rows {
   public:
     using row = std::span<const cdc::cell>;
 
+    struct change {
+        std::uint32_t table = 0;  // any number that identifies it
+        row before = {};          // empty for an insert
+        row after = {};           // empty for a delete
+        bool has_key = true;
+        bool is_parent = false;  // the table's own deletes can start cascades
+        bool changes_foreign_key = false;
+    };
+    struct correction {
+        row before = {};           // lives until the next call
+        bool is_repeated = false;  // the row is deleted already
+        bool is_doubtful = false;  // its values may be outdated, and cannot be corrected
+    };
+
     explicit cascaded_rows(std::size_t bytes_max = 16 << 20) : bytes_max_(bytes_max) {}
 
-    // A cascade has updated a row.
-    void add(std::uint32_t table, row before, row after);
-    // Forgets the change of a row with these values. Returns whether there was one.
-    bool forget(std::uint32_t table, row values);
-    // Deletes a row. Returns its last values, which live until the next call; none if it was
-    // deleted before.
-    row remove(std::uint32_t table, row logged);
-    // Whether updates of the table were dropped for lack of memory. It is returned once.
-    bool take_overflow(std::uint32_t table) { return overflowed_.erase(table) > 0; }
+    // Takes each change of a child table, because the binlog does not mark those of a cascade.
+    correction follow(const change& logged);
+    // Begins the next statement.
     void clear();
 
   private:
+    void add(std::uint32_t table, row before, row after);
+    // Returns the row's last values; none if it was deleted before.
+    row remove(std::uint32_t table, row logged);
+    // Returns the number of erased changes.
+    std::size_t erase(std::uint32_t table, row values);
     row latest(std::uint32_t table, row logged);
     void make_room();
     void link(std::string former, std::string next);
@@ -39,7 +51,7 @@ class cascaded_rows {
     std::size_t bytes_ = 0;
     std::unordered_map<std::string, std::string> successors_;  // empty for a deleted row
     std::set<std::uint32_t> updated_;
-    std::set<std::uint32_t> overflowed_;
+    std::set<std::uint32_t> overflowed_;  // their updates were dropped for lack of memory
     std::vector<cdc::cell> cells_;
 };
 
