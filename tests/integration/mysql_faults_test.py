@@ -527,6 +527,8 @@ def tls_modes(shop):
     connects(True, "required")
     connects(True, "verify_ca", trusted)
     connects(False, "verify_ca", f"&ssl-ca={stranger.cert}")
+    check(shop, True, "ssl-ca is .*absent.pem, which cannot be read",
+          dsn=f"{shop.server.dsn()}?ssl-ca={shop.weir.path('absent.pem')}")
     connects(False, "verify_identity", trusted)
     serve("server", "IP:127.0.0.1")
     connects(True, "verify_identity", trusted)

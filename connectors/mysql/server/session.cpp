@@ -1,5 +1,6 @@
 #include "connectors/mysql/server/session.hpp"
 
+#include <errmsg.h>
 #include <fcntl.h>
 #include <mysql.h>
 #include <netinet/in.h>
@@ -8,6 +9,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <system_error>
 
 #include "connectors/mysql/model/bytes.hpp"
 
@@ -98,6 +100,22 @@ void set_login_options(MYSQL* handle, const connection_settings& login, unsigned
     if (!login.key_file.empty()) mysql_options(handle, MYSQL_OPT_SSL_KEY, login.key_file.c_str());
 }
 
+// The library's TLS errors name no file.
+std::string tls_files_text(const connection_settings& login) {
+    const std::pair<std::string_view, const std::string&> files[] = {
+        {"ssl-ca", login.authority_file},
+        {"ssl-cert", login.certificate_file},
+        {"ssl-key", login.key_file}};
+    std::string out;
+    for (const auto& [parameter, path] : files) {
+        if (path.empty()) continue;
+        out.append("; ").append(parameter).append(" is ").append(path);
+        if (::access(path.c_str(), R_OK) != 0)
+            out.append(", which cannot be read: ").append(std::generic_category().message(errno));
+    }
+    return out;
+}
+
 // Notices a dead peer within a minute, also during a query without a timeout.
 void keep_alive(int socket) {
     const auto set = [&](int level, int name, int value) {
@@ -177,7 +195,12 @@ result<std::unique_ptr<session>> session::open(const connection_settings& login,
     if (requires_tls && (is_connected ? mysql_get_ssl_cipher(handle) == nullptr : lacks_tls))
         return fail(address.text() + ": the server does not offer TLS, which ssl-mode requires",
                     error_kind::temporary);
-    if (!is_connected) return opened->failure();
+    if (!is_connected) {
+        auto failed = opened->failure();
+        if (failed.error().code == CR_SSL_CONNECTION_ERROR)
+            failed.error().text += tls_files_text(login);
+        return failed;
+    }
     opened->socket = ::fcntl(mysql_get_socket(handle), F_DUPFD_CLOEXEC, 0);
     if (opened->socket < 0)
         return fail("no file descriptor is left for a connection", error_kind::temporary);
