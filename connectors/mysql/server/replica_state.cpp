@@ -85,11 +85,12 @@ result<> read_counters(session& server, replica_state& into) {
     return {};
 }
 
-result<> read_mariadb_facts(session& server, bool has_status, replica_state& into) {
+result<> read_mariadb_facts(session& server, replica_state& into) {
     const auto rows = server.query("SELECT @@global.gtid_slave_pos");
     if (!rows) return pass(rows);
     into.progress = rows->front()[0];
-    if (auto read = has_status ? result<>() : read_counters(server, into); !read) return read;
+    if (auto read = into.can_see_status ? result<>() : read_counters(server, into); !read)
+        return read;
     into.is_replica = into.is_applying;
     return {};
 }
@@ -147,9 +148,10 @@ result<replica_state> read_replica_state(session& server) {
     replica_state out;
     const auto status = server.query_named(status_query(server));
     if (!status && status.error().code != server_code::privilege_denied) return pass(status);
+    out.can_see_status = status.has_value();
     if (status) read_status(*status, out);
-    const auto read = server.is_mariadb() ? read_mariadb_facts(server, status.has_value(), out)
-                                          : read_group_facts(server, out);
+    const auto read =
+        server.is_mariadb() ? read_mariadb_facts(server, out) : read_group_facts(server, out);
     if (!read) return pass(read);
     if (auto galera = read_galera_facts(server, out); !galera) return pass(galera);
     auto filters = out.is_applying ? find_filters(server, status.value_or(named_values())) : "";

@@ -10,6 +10,7 @@ struct replica_state {
     bool is_applying = false;   // it may still get transactions
     bool is_receiving = false;  // it is connected to a primary
     bool has_stopped_thread = false;
+    bool can_see_status = true;
     bool is_hidden = false;  // it has been a replica, and the user may not see whether it still is
     std::string progress = {};     // changes whenever it applies a transaction of another server
     std::string filters = {};      // the names of those that are set

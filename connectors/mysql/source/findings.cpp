@@ -338,6 +338,10 @@ void check_replication(const server_facts& facts, const source_settings& setting
         check.found.push_back({warning,
                                "the server has been a replica, and the source may not notice if "
                                "its replication stops; grant SLAVE MONITOR to the user"});
+    else if (facts.is_mariadb && !facts.replica.can_see_status && settings.login.hosts.size() > 1)
+        check.found.push_back({warning,
+                               "after a failover, the source may not see the new server's "
+                               "replication filters; grant SLAVE MONITOR to the user"});
     if (!facts.replica.filters.empty())
         check.found.push_back({warning, "this replica has set " + facts.replica.filters +
                                             ", so it may lack changes of captured tables"});

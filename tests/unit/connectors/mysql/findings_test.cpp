@@ -47,6 +47,20 @@ TEST(mysql_findings, refuse_a_mariadb_whose_places_do_not_serve_as_marks) {
     EXPECT_TRUE(refusals(server).contains("binlog_storage_engine"));
 }
 
+TEST(mysql_findings, ask_for_slave_monitor_only_with_several_hosts) {
+    auto server = prepared_server(101100);
+    server.is_mariadb = true;
+    server.replica.can_see_status = false;
+    for (const std::size_t hosts : {1, 2}) {
+        source_settings settings;
+        settings.login.hosts.resize(hosts);
+        const bool asks = std::ranges::any_of(
+            setting_findings(server, settings, {}),
+            [](const auto& each) { return each.text.contains("SLAVE MONITOR"); });
+        EXPECT_EQ(asks, hosts > 1);
+    }
+}
+
 TEST(mysql_findings, match_a_binlog_filter_in_the_case_that_the_server_uses) {
     auto server = prepared_server(80400);
     server.ignored_databases = "Shop";
