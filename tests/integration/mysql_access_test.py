@@ -332,18 +332,41 @@ def check_warns_of_partial_json_updates(shop):
     assert "binlog_row_value_options" not in shop.check(shop.text(), "--connect")[1]
 
 
+def restart_with_filters(shop, *filters):
+    shop.source.close()
+    shop.server.shut_down()
+    shop.server.options = [f"--binlog-do-db={each}" for each in filters]
+    shop.server.start()
+
+
 @scenario
 def a_list_in_one_binlog_filter_is_a_problem(shop):
-    server = shop.use_own_server("--binlog-do-db=shop,crm")
+    shop.use_own_server("--binlog-do-db=shop")
+    shop.source(ITEMS)
+    shop.start_copy("items")
+    shop.apply("items", "update items set n = 0")
+    restart_with_filters(shop, "shop,crm")
     status, output = shop.check(shop.text(), "--connect")
     assert status == 0 and "in one option" in output, output
-    shop.run()
     shop.reports("binlog_do_db is shop,crm", "in one option")
-    server.kill()
-    server.options = ["--binlog-do-db=shop", "--binlog-do-db=crm"]
-    server.start()
+    shop.source("delete from items where id = 1")
+    restart_with_filters(shop, "shop")
     shop.settle()
-    shop.until(lambda: not shop.source_problems(), "a change has ended the problem")
+    shop.reports("may lack changes of shop")
+
+
+@scenario
+def a_change_shows_that_several_binlog_filters_work(shop):
+    shop.use_own_server("--binlog-do-db=shop", "--binlog-do-db=crm")
+    shop.source(ITEMS)
+    shop.run()
+    for _ in range(2):
+        shop.reports("next change in shop")
+        shop.settle()
+        shop.until(lambda: not shop.source_problems(), "a change has ended the problem")
+        shop.weir.stop()
+        restart_with_filters(shop, "shop", "crm")
+        shop.run()
 
 
 main()

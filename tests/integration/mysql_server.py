@@ -100,6 +100,10 @@ class MySql:
             return self.sql("select 1")
         return False
 
+    def shut_down(self):
+        self.process.terminate()
+        self.process.wait()
+
     def kill(self):
         if self.process:
             self.process.kill()
@@ -206,8 +210,7 @@ def galera_pair():
     os.chmod(script, 0o755)
     os.mkfifo(f"{script}.pipe")
     with mock.patch.dict(os.environ, PATH=f"{first.directory}:{os.environ['PATH']}"), first:
-        first.process.terminate()
-        first.process.wait()
+        first.shut_down()
         second = MySql("mariadb", *galera_options("second", free_port(), f"127.0.0.1:{port}", 2))
         shutil.copytree(f"{first.directory}/data", f"{second.directory}/data", dirs_exist_ok=True)
         for each in first, second:

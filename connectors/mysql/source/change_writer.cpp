@@ -233,6 +233,9 @@ result<> change_writer::take_event(const cdc::logged_message& logged) {
         if (!bound) return pass(bound);
         if (!(*bound)->obstacle.empty())
             return fail("table " + (*bound)->name.text() + " " + (*bound)->obstacle);
+        // An XA transaction may have been prepared under another filter.
+        if (with_.stream.committed()->xid.empty())
+            task.stored.filter.note_change((*bound)->name.database, author_.end);
         tables_[byte_reader(next.body).little(table_id_size)] = std::move(*bound);
         return {};
     }

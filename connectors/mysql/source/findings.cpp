@@ -9,6 +9,7 @@
 #include "connect/cdc/events/record_key.hpp"
 #include "connect/cdc/events/table_notices.hpp"
 #include "connectors/mysql/source/dialect.hpp"
+#include "connectors/mysql/source/filter_watch.hpp"
 #include "connectors/mysql/tables/cascade_watch.hpp"
 #include "connectors/mysql/tables/hidden_columns.hpp"
 #include "connectors/mysql/values/relation_of.hpp"
@@ -81,8 +82,8 @@ void check_filters(const server_facts& facts, const source_settings& settings,
                                 " is set, so the binlog lacks the TRUNCATE and ALTER of a session "
                                 "whose default database it hides. Remove it from my.cnf",
                         .hides_tables = true});
-    if (auto doubt = filter_doubt(facts); !doubt.empty())
-        into.push_back({.text = std::move(doubt)});
+    if (auto text = filter_warning(facts.included_databases); !text.empty())
+        into.push_back({.text = std::move(text)});
     for (const auto& each : databases) {
         if (!facts.hides_database(each)) continue;
         into.push_back(
@@ -449,14 +450,6 @@ std::vector<finding> setting_findings(const server_facts& facts, const source_se
 }
 
 // A missing grant is not reported, because signals are read from the binlog.
-// The server shows two options in the same way as one option with a comma.
-std::string filter_doubt(const server_facts& facts) {
-    if (!facts.included_databases.contains(',')) return "";
-    return "binlog_do_db is " + facts.included_databases +
-           "; if my.cnf has these names in one option, the server logs none of them, so give "
-           "each its own line";
-}
-
 std::string find_signal_problem(session& server, const source_settings& settings) {
     const auto& name = settings.signals.table;
     if (name.empty()) return {};

@@ -36,8 +36,6 @@ std::string grant_advice(std::string_view privilege, const std::string& account)
 result<std::string> read_account(session& server);
 // Empty if the signal table exists, or none is set.
 std::string find_signal_problem(session& server, const source_settings& settings);
-// Why binlog_do_db may hide the databases that it seems to list; empty if it cannot.
-std::string filter_doubt(const server_facts& facts);
 // The patterns that match nothing. With `reads_columns`, also grants, columns, keys and cascades.
 result<std::vector<finding>> table_findings(session& server, const server_facts& facts,
                                             const source_settings& settings,

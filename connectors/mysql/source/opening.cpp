@@ -110,6 +110,7 @@ result<> opening::connect(const std::optional<error>& gap) {
     if (is_finished()) return {};
     if (auto checked = check_backlog_rules(task_); !checked) return checked;
     if (auto read = note_server_change(); !read) return read;
+    if (auto read = follow_filter(); !read) return read;
     return choose_position(gap);
 }
 
@@ -134,6 +135,24 @@ result<> opening::note_server_change() {
     const auto has_crashed = may_have_crashed(*task_.server, task_.facts, *stored.reached);
     if (!has_crashed) return pass(has_crashed);
     may_have_crashed_ = *has_crashed;
+    return {};
+}
+
+result<> opening::follow_filter() {
+    auto& watch = task_.stored.filter;
+    const auto started = read_start_time(*task_.server);
+    if (!started) return pass(started);
+    auto now = filter_watch::begin(task_.facts, *started);
+    if (watch.is_same_start(now)) {
+        // The binlog may have been reset.
+        watch.from = std::min(watch.from, now.from);
+        return {};
+    }
+    if (const auto database = watch.doubtful_database(task_.tables); !database.empty())
+        task_.note_doubt("the topics may lack changes of " + database +
+                         ", because the server may not have logged them while binlog_do_db was " +
+                         watch.filter + "; `weir verify` shows whether they do");
+    watch = std::move(now);
     return {};
 }
 

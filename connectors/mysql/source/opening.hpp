@@ -28,6 +28,7 @@ class opening {
     result<> check_findings();
     result<> read_file_facts();
     result<> note_server_change();
+    result<> follow_filter();
     result<> check_gtid_mode() const;
     result<> check_file_order();
     result<> check_successor();

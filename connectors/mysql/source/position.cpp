@@ -61,6 +61,31 @@ bool read_point(const tree& json, std::optional<binlog_point>& into) {
     return true;
 }
 
+binlog_place place_in(const tree& json) {
+    return {number_of<std::uint32_t>(json["file"]), number_of<std::uint64_t>(json["pos"])};
+}
+
+tree json_of(binlog_place place) {
+    return tree::object({{"file", place.file}, {"pos", place.offset}});
+}
+
+filter_watch filter_in(const tree& json) {
+    const auto logged = texts_of(json["logged"]);
+    return {.filter = std::string(json["names"].string()),
+            .server = std::string(json["server"].string()),
+            .started = number_of<std::int64_t>(json["started"]),
+            .from = place_in(json["from"]),
+            .logged = {logged.begin(), logged.end()}};
+}
+
+tree json_of(const filter_watch& watch) {
+    return tree::object({{"names", watch.filter},
+                         {"server", watch.server},
+                         {"started", watch.started},
+                         {"from", json_of(watch.from)},
+                         {"logged", tree::array_of(watch.logged)}});
+}
+
 bool read_stream(const tree& json, position& into) {
     into = {.by_gtid = json["by_gtid"].is_true(),
             .server = std::string(json["server"].string()),
@@ -74,6 +99,7 @@ bool read_stream(const tree& json, position& into) {
             .last_table_id = number_of<std::uint32_t>(json["last_table"]),
             .stale_tables = names_in(json["stale_tables"]),
             .has_flushed_lazily = json["lazy_flush"].is_true(),
+            .filter = filter_in(json["filter"]),
             .doubt = std::string(json["doubt"].string()),
             .has_unchecked_rules = json["unchecked_rules"].is_true()};
     if (json["unlogged"].is_string()) into.unlogged = json["unlogged"].string();
@@ -183,10 +209,6 @@ bool read_reads(const tree& list, std::vector<pending_read>& into) {
     return true;
 }
 
-binlog_place place_in(const tree& json) {
-    return {number_of<std::uint32_t>(json["file"]), number_of<std::uint64_t>(json["pos"])};
-}
-
 std::optional<constrained_columns> constraints_in(const tree& json) {
     if (!json.is_object()) return std::nullopt;
     const auto keyed = texts_of(json["keyed"]);
@@ -293,6 +315,7 @@ std::string offset_of(const position& at) {
                 tree::object({{"event", at.takeover->events}, {"row", at.takeover->rows}}));
     if (!at.stale_tables.empty()) out.set("stale_tables", json_of(at.stale_tables));
     if (at.has_flushed_lazily) out.set("lazy_flush", true);
+    if (!at.filter.filter.empty()) out.set("filter", json_of(at.filter));
     if (!at.doubt.empty()) out.set("doubt", at.doubt);
     if (at.has_unchecked_rules) out.set("unchecked_rules", true);
     if (at.replaces_rows) out.set("replaces_rows", true);
@@ -340,7 +363,7 @@ std::string offset_of(const table_state& table) {
     if (table.definition) out.set("definition", json_of(*table.definition));
     if (table.topic.was_truncated) out.set("truncated", true);
     if (const auto& end = table.ignored_repair_end; end.file != 0)
-        out.set("ignored_repair", tree::object({{"file", end.file}, {"pos", end.offset}}));
+        out.set("ignored_repair", json_of(end));
     if (const auto& known = table.constraints)
         out.set("constraints", tree::object({{"keyed", tree::array_of(known->keyed)},
                                              {"checked", tree::array_of(known->checked)},

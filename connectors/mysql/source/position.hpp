@@ -3,6 +3,7 @@
 
 #include "connect/abi/plugin.h"
 #include "connectors/mysql/binlog/assembler.hpp"
+#include "connectors/mysql/source/filter_watch.hpp"
 #include "connectors/mysql/tables/table_state.hpp"
 
 namespace weir::connectors::mysql {
@@ -29,6 +30,7 @@ struct position {
     std::vector<table_name> stale_tables = {};
     // innodb_flush_log_at_trx_commit has been 0 since the server's start.
     bool has_flushed_lazily = false;
+    filter_watch filter = {};
     std::string doubt = {};            // why any topic may lack changes
     bool has_unchecked_rules = false;  // it may have missed the rename of a hidden column
 };

@@ -121,20 +121,13 @@ result<> stream_run::watch_grants() {
     return {};
 }
 
-// Only a change in the stream shows that binlog_do_db does not hide its database.
 void stream_run::watch_filter() {
-    const auto doubt = filter_doubt(task_.facts);
-    task_.filter_problem.clear();
-    if (doubt.empty()) return;
-    std::map<std::string, bool> has_changes;  // by database
-    for (const auto& [name, table] : task_.tables.all()) {
-        if (table.is_present) has_changes[name.database] |= table.topic.has_changes;
-    }
-    const auto idle =
-        std::ranges::find_if(has_changes, [](const auto& each) { return !each.second; });
-    if (idle == has_changes.end()) return;
-    task_.filter_problem =
-        doubt + ". Otherwise the next change in " + idle->first + " ends this problem";
+    const auto& watch = task_.stored.filter;
+    const auto database = watch.doubtful_database(task_.tables);
+    task_.filter_problem = database.empty()
+                               ? ""
+                               : filter_warning(watch.filter) + ". Otherwise the next change in " +
+                                     database + " ends this problem";
 }
 
 // The changes from before the restart must not follow the truncate event.
