@@ -38,10 +38,17 @@ std::string without_modifier(std::string type) {
     return type;
 }
 
+// Whether the text is a cast to a type without a modifier, or empty.
+bool is_plain_cast(std::string_view sql) {
+    return sql.find_first_of("'()|+-*/<>=") == std::string_view::npos;
+}
+
 // Takes a default as Postgres shows it, such as 1.5, (0)::bigint or 'a'::text. Nothing for an
 // expression.
 std::optional<std::string> constant_in(std::string_view sql) {
-    if (sql.starts_with('(') && sql.contains(")::")) sql = sql.substr(1, sql.rfind(")::") - 1);
+    const auto cast = sql.rfind(")::");
+    if (sql.starts_with('(') && cast != sql.npos && is_plain_cast(sql.substr(cast + 1)))
+        sql = sql.substr(1, cast - 1);
     const bool is_number = sql.find_first_not_of("0123456789.") == std::string_view::npos;
     if (is_number || sql == "true" || sql == "false") return std::string(sql);
     if (!sql.starts_with('\'')) return std::nullopt;
@@ -50,21 +57,44 @@ std::optional<std::string> constant_in(std::string_view sql) {
         if (sql.substr(at).starts_with("''"))
             ++at;
         else if (sql[at] == '\'')
-            break;
+            return is_plain_cast(sql.substr(at + 1)) ? std::optional(out) : std::nullopt;
         out += sql[at];
     }
-    return out;
+    return std::nullopt;
 }
 
-bool is_current_time(const copy_definition::column& column) {
-    const std::string_view sql = column.default_sql;
-    if (column.type == "date" && (sql == "CURRENT_DATE" || sql == "(now())::date")) return true;
-    const bool is_shifted = sql.contains(" + ") || sql.contains(" - ");
-    const bool is_coarse =
-        sql.contains("::date") || (sql.contains("date_trunc") && !sql.contains("second"));
-    return !is_shifted && !is_coarse &&
-           (sql.contains("now()") || sql.contains("_timestamp()") ||
-            sql.contains("CURRENT_TIMESTAMP") || sql.contains("LOCALTIMESTAMP"));
+// The number in the parentheses of a text such as timestamp(3).
+std::optional<int> precision_of(std::string_view text) {
+    const auto open = text.find('(');
+    if (open == text.npos) return std::nullopt;
+    return base::parse_number<int>(text.substr(open + 1, text.find(')') - open - 1));
+}
+
+// Whether the default is the present time, with all digits that the source's type has.
+bool is_current_time(const copy_definition::column& column, std::string_view source_type) {
+    constexpr int digits_max = 6;
+    std::string_view sql = column.default_sql;
+    if (source_type == "date" && (sql == "CURRENT_DATE" || sql == "(now())::date")) return true;
+    int digits = digits_max;
+    for (const auto& [call, kept] : {std::pair("date_trunc('second'::text, ", 0),
+                                     std::pair("date_trunc('milliseconds'::text, ", 3)}) {
+        if (!sql.starts_with(call)) continue;
+        sql.remove_prefix(std::string_view(call).size());
+        sql.remove_suffix(1);
+        digits = kept;
+    }
+    constexpr std::string_view clocks[] = {"now()",
+                                           "CURRENT_TIMESTAMP",
+                                           "LOCALTIMESTAMP",
+                                           "clock_timestamp()",
+                                           "statement_timestamp()",
+                                           "transaction_timestamp()"};
+    if (const auto rounded = precision_of(sql); rounded && sql.ends_with(')')) {
+        digits = std::min(digits, *rounded);
+        sql = sql.substr(0, sql.find('('));
+    }
+    const int wanted = source_type == "date" ? 0 : precision_of(source_type).value_or(digits_max);
+    return digits >= wanted && std::ranges::count(clocks, sql) > 0;
 }
 
 // Unlike the sink's parameters, a program's numbers are rounded to fit an integer column. A short
@@ -197,7 +227,8 @@ class gap_finder {
             return;
         }
         const std::string text(source["default"].string());
-        const auto value = is_now ? current_time_sql(copy.type) : printable_literal(text);
+        const auto type = source["type"].string();
+        const auto value = is_now ? current_time_sql(type) : printable_literal(text);
         const auto sql = alter + " SET DEFAULT " + value + ";";
         if (!copy.has_default)
             out_.push_back(
@@ -205,7 +236,7 @@ class gap_finder {
         if (copy.default_sql.empty()) return;
         const auto constant = constant_in(copy.default_sql);
         const bool is_same =
-            is_now ? is_current_time(copy)
+            is_now ? is_current_time(copy, type)
                    : constant && (*constant == text ||
                                   copy_.is_same_value(cast_type_of(copy), {*constant, text}));
         if (!is_same)

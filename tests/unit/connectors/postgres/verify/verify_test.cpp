@@ -100,8 +100,24 @@ TEST(definition_gaps, another_default_is_not_safe) {
     EXPECT_TRUE(is_safe(R"("default": "it's")", with("'it''s'::text")));
     EXPECT_FALSE(is_safe(R"("default": "it")", with("'it''s'::text")));
     EXPECT_TRUE(is_safe(R"("defaults_to_now": true)", with("now()")));
-    for (const auto* each : {"(now() + '1 day')", "CURRENT_DATE", "date_trunc('day', now())"})
+    EXPECT_FALSE(is_safe(R"("default": "a")", with("('a'::text || (1)::text)")));
+    for (const auto* each : {"(now() + '1 day')", "CURRENT_DATE", "date_trunc('day', now())",
+                             "(now() AT TIME ZONE 'utc'::text)", "timezone('utc'::text, now())"})
         EXPECT_FALSE(is_safe(R"("defaults_to_now": true)", with(each))) << each;
+}
+
+TEST(definition_gaps, a_default_time_needs_the_digits_of_the_source) {
+    const auto keeps = [](int digits, const char* sql) {
+        const auto type = "timestamp(" + std::to_string(digits) + ") with time zone";
+        return is_safe(R"("defaults_to_now": true, "type": ")" + type + '"',
+                       {.name = "a", .type = type, .default_sql = sql});
+    };
+    for (const auto& [digits, sql] : {std::pair(0, "date_trunc('second'::text, CURRENT_TIMESTAMP)"),
+                                      std::pair(3, "date_trunc('milliseconds'::text, now())"),
+                                      std::pair(2, "CURRENT_TIMESTAMP(2)")}) {
+        EXPECT_TRUE(keeps(digits, sql)) << sql;
+        EXPECT_FALSE(keeps(digits + 1, sql)) << sql;
+    }
 }
 
 }  // namespace
