@@ -99,7 +99,7 @@ def cutover_names_what_postgres_does_differently(shop):
     shop.start_copy("grouped")
     shop.expect("select id from shop.posts", 7)
     text = verb(shop, "cutover", 1)
-    for each in ("on (substr(body, 1, 10))", "on (substr(slug, 1, 3), id)",
+    for each in ('on (substr("body", 1, 10))', 'on (substr("slug", 1, 3), "id")',
                  "unique index slug covers only a prefix", "time zone",
                  "column short the default '1.25'", "column fine lacks the source's default",
                  "column round lacks the source's default",

@@ -5,6 +5,7 @@
 #include "base/text/ascii.hpp"
 #include "base/text/lists.hpp"
 #include "base/text/numbers.hpp"
+#include "connectors/mysql/server/session.hpp"
 #include "connectors/mysql/values/relation_of.hpp"
 
 namespace weir::connectors::mysql::verify {
@@ -145,7 +146,17 @@ class create_reader {
     struct index_parts {
         std::vector<std::string> sql;  // for Postgres
         std::vector<std::string> descending;
+        bool has_prefix = false;
     };
+
+    void read_part(const std::string& name, index_parts& into) {
+        auto sql = quoted_for_postgres(name);
+        if (tokens_.accept("(")) {
+            sql = "substr(" + sql + ", 1, " + tokens_.take().text + ")";
+            into.has_prefix = true;
+        }
+        into.sql.push_back(std::move(sql));
+    }
 
     // Nothing if the list has an expression or a period.
     std::optional<tree> read_columns(index_parts* parts = nullptr) {
@@ -156,10 +167,7 @@ class create_reader {
             const auto name = tokens_.take().text;
             if (tokens_.is("without")) return std::nullopt;
             out.push_back(name);
-            if (parts != nullptr)
-                parts->sql.push_back(tokens_.accept("(")
-                                         ? "substr(" + name + ", 1, " + tokens_.take().text + ")"
-                                         : name);
+            if (parts != nullptr) read_part(name, *parts);
             while (!tokens_.at_end() && (tokens_.depth() > 2 || !tokens_.is(", )"))) {
                 if (parts != nullptr && tokens_.is("desc")) parts->descending.push_back(name);
                 tokens_.take();
@@ -185,7 +193,7 @@ class create_reader {
             return;
         }
         // An index on the whole column would allow more rows, and fail on long values.
-        if (!std::ranges::equal(parts.sql, columns->items(), {}, {}, &tree::string)) {
+        if (parts.has_prefix) {
             remarks_.push_back(std::string("the source's ") + (is_unique ? "unique " : "") +
                                "index " + name +
                                " covers only a prefix; in Postgres, create it on (" +
