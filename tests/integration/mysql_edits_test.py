@@ -392,6 +392,25 @@ def a_chosen_key_must_be_unique_and_is_followed(shop):
 
 
 @scenario
+def a_record_key_that_becomes_unique_is_read_again(shop):
+    shop.source("create table t(id int primary key, code int not null)")
+    shop.capture = {"message.key.columns": "shop.t:code"}
+    shop.start_copy("t")
+    for code, is_stopped in (1, False), (2, True):
+        shop.reports("no unique index of shop.t")
+        shop.source(f"""insert into t values ({code}0, {code}), ({code}1, {code});
+            delete from t where id = {code}1""")
+        shop.settle()
+        if is_stopped:
+            shop.weir.stop()
+        shop.source("create unique index code on t(code)")
+        if is_stopped:
+            shop.run()
+        shop.equal("t")
+        shop.source("drop index code on t")
+
+
+@scenario
 def a_filter_needs_a_key(shop):
     shop.source("create table log(n int)")
     shop.capture = {"snapshot.filter": {"shop.log": "n > 1"}}
