@@ -12,6 +12,13 @@ def set_gtid_modes(shop, *modes):
         shop.source(f"set global gtid_mode = {each}")
 
 
+def restart_with_filters(shop, *filters):
+    shop.source.close()
+    shop.server.shut_down()
+    shop.server.options = [f"--binlog-do-db={each}" for each in filters]
+    shop.server.start()
+
+
 def without_gtids(shop, statement):
     shop.settle()
     shop.weir.stop()
@@ -199,8 +206,11 @@ def a_parent_that_the_binlog_lacks_is_a_problem(shop):
         create table notes(id int primary key,
             foreign key (id) references crm.people(id) on delete cascade)""")
     shop.start_copy("notes")
-    if not logs_cascades(shop):
-        shop.reports("hides crm.people")
+    if logs_cascades(shop):
+        return
+    shop.reports("hides crm.people")
+    restart_with_filters(shop, "shop", "crm,hr")
+    shop.reports("has had a change in crm", "hides crm.people")
 
 
 @scenario
@@ -332,13 +342,6 @@ def check_warns_of_partial_json_updates(shop):
     assert "binlog_row_value_options" not in shop.check(shop.text(), "--connect")[1]
 
 
-def restart_with_filters(shop, *filters):
-    shop.source.close()
-    shop.server.shut_down()
-    shop.server.options = [f"--binlog-do-db={each}" for each in filters]
-    shop.server.start()
-
-
 @scenario
 def a_list_in_one_binlog_filter_is_a_problem(shop):
     shop.use_own_server("--binlog-do-db=shop")
@@ -361,7 +364,7 @@ def a_change_shows_that_several_binlog_filters_work(shop):
     shop.source(ITEMS)
     shop.run()
     for _ in range(2):
-        shop.reports("next change in shop")
+        shop.reports("has had a change in shop")
         shop.settle()
         shop.until(lambda: not shop.source_problems(), "a change has ended the problem")
         shop.weir.stop()

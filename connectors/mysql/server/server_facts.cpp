@@ -178,11 +178,17 @@ result<binlog_place> read_binlog_end(session& server) {
 }
 
 result<std::int64_t> read_start_time(session& server) {
-    const auto uptime = server.query("SHOW GLOBAL STATUS LIKE 'Uptime'");
-    const auto now = uptime ? server.query("SELECT UNIX_TIMESTAMP()") : uptime;
-    if (!now) return pass(now);
-    return static_cast<std::int64_t>(offset_of(now->front()[0]) -
-                                     (uptime->empty() ? 0 : offset_of(uptime->front()[1])));
+    constexpr int attempts_max = 10;
+    auto before = server.query("SELECT UNIX_TIMESTAMP()");
+    for (int attempt = 1;; ++attempt) {
+        const auto uptime = before ? server.query("SHOW GLOBAL STATUS LIKE 'Uptime'") : before;
+        const auto now = uptime ? server.query("SELECT UNIX_TIMESTAMP()") : uptime;
+        if (!now) return pass(now);
+        // The difference is exact if both were read in the same second.
+        if (*std::exchange(before, now) != *now && attempt < attempts_max) continue;
+        return static_cast<std::int64_t>(offset_of(now->front()[0]) -
+                                         (uptime->empty() ? 0 : offset_of(uptime->front()[1])));
+    }
 }
 
 result<gtid_set> read_executed_gtids(session& server) {

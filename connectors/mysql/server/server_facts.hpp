@@ -71,7 +71,7 @@ result<std::unique_ptr<session>> open_same_server(const connection_settings& log
 
 // The end of the binlog, without its GTIDs. Nothing later is visible to a read before this call.
 result<binlog_place> read_binlog_end(session& server);
-// When the server started, in seconds by its own clock. The result may be slightly late.
+// When the server started, in seconds by its own clock. A slow link may make the result late.
 result<std::int64_t> read_start_time(session& server);
 // MySQL's gtid_executed.
 result<gtid_set> read_executed_gtids(session& server);

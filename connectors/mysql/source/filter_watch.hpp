@@ -21,8 +21,9 @@ struct filter_watch {
     static filter_watch begin(const server_facts& facts, std::int64_t started);
     bool is_same_start(const filter_watch& later) const;
     void note_change(const std::string& database, binlog_place at);
-    // The first captured database that the binlog may lack; empty if there is none.
-    std::string doubtful_database(const table_book& tables) const;
+    // The databases of captured tables that the binlog may lack, and with `adds_parents` those from
+    // which they get cascades.
+    std::string doubtful_databases(const table_book& tables, bool adds_parents) const;
 };
 
 // Empty if `filter`, the value of binlog_do_db, cannot hide a database that it lists.

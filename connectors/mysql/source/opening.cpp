@@ -148,8 +148,9 @@ result<> opening::follow_filter() {
         watch.from = std::min(watch.from, now.from);
         return {};
     }
-    if (const auto database = watch.doubtful_database(task_.tables); !database.empty())
-        task_.note_doubt("the topics may lack changes of " + database +
+    const auto names = watch.doubtful_databases(task_.tables, !task_.facts.logs_cascades());
+    if (!names.empty())
+        task_.note_doubt("the topics may lack changes of " + names +
                          ", because the server may not have logged them while binlog_do_db was " +
                          watch.filter + "; `weir verify` shows whether they do");
     watch = std::move(now);

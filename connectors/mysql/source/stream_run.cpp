@@ -123,11 +123,12 @@ result<> stream_run::watch_grants() {
 
 void stream_run::watch_filter() {
     const auto& watch = task_.stored.filter;
-    const auto database = watch.doubtful_database(task_.tables);
-    task_.filter_problem = database.empty()
-                               ? ""
-                               : filter_warning(watch.filter) + ". Otherwise the next change in " +
-                                     database + " ends this problem";
+    const auto names = watch.doubtful_databases(task_.tables, !task_.facts.logs_cascades());
+    task_.filter_problem.clear();
+    if (names.empty()) return;
+    task_.filter_problem = filter_warning(watch.filter) +
+                           ". Otherwise this problem ends once the source has had a change in " +
+                           names;
 }
 
 // The changes from before the restart must not follow the truncate event.

@@ -105,15 +105,19 @@ void cascade_watch::repair_descendants(const table_name& unreadable) {
 
 void cascade_watch::report_hidden_cascades() {
     follow_unreadable_keys();
-    auto& problem = task_.cascade_problem;
-    problem = task_.facts.logs_cascades() ? "" : unreadable_keys_problem(graph_, task_.settings);
-    if (task_.facts.logs_cascades() || !problem.empty()) return;
+    task_.cascade_problem.clear();
+    if (task_.facts.logs_cascades()) return;
+    task_.cascade_problem = unreadable_keys_problem(graph_, task_.settings);
+    if (task_.settings.accepts_differences) return;
+    // The problem must outlast the filter, whose removal does not bring back the cascades.
     for (const auto& [child, keys] : graph_.keys()) {
         for (const auto& each : keys) {
             if (!task_.facts.hides_database(each.parent.database)) continue;
-            problem = "binlog_do_db or binlog_ignore_db hides " + each.parent.text() +
-                      ", so its cascades to " + child.text() +
-                      " go unnoticed; change that in my.cnf, and restart the server";
+            task_.note_doubt("binlog_do_db or binlog_ignore_db hides " + each.parent.text() +
+                             ", so its cascades to " + child.text() +
+                             " go unnoticed; change that in my.cnf, restart the server, and then "
+                             "run `weir reset " +
+                             task_.settings.component + "`");
         }
     }
 }
