@@ -38,6 +38,17 @@ std::string without_modifier(std::string type) {
     return type;
 }
 
+// A cast to the column's own type changes nothing.
+std::string_view bare_default(const copy_definition::column& column) {
+    std::string_view sql = column.default_sql;
+    for (const auto& type : {column.type, without_modifier(column.type)}) {
+        if (!sql.ends_with("::" + type)) continue;
+        sql.remove_suffix(type.size() + 2);
+        return sql.starts_with('(') ? sql.substr(1, sql.size() - 2) : sql;
+    }
+    return sql;
+}
+
 // Whether the text is a cast to a type without a modifier, or empty.
 bool is_plain_cast(std::string_view sql) {
     return sql.find_first_of("'()|+-*/<>=") == std::string_view::npos;
@@ -46,9 +57,11 @@ bool is_plain_cast(std::string_view sql) {
 // Takes a default as Postgres shows it, such as 1.5, (0)::bigint or 'a'::text. Nothing for an
 // expression.
 std::optional<std::string> constant_in(std::string_view sql) {
-    const auto cast = sql.rfind(")::");
-    if (sql.starts_with('(') && cast != sql.npos && is_plain_cast(sql.substr(cast + 1)))
-        sql = sql.substr(1, cast - 1);
+    // Another cast may round a fraction.
+    const auto cast = sql.find_first_not_of("0123456789", 1);
+    if (sql.starts_with('(') && cast != sql.npos && sql.substr(cast).starts_with(")::") &&
+        is_plain_cast(sql.substr(cast + 1)))
+        return std::string(sql.substr(1, cast - 1));
     const bool is_number = sql.find_first_not_of("0123456789.") == std::string_view::npos;
     if (is_number || sql == "true" || sql == "false") return std::string(sql);
     if (!sql.starts_with('\'')) return std::nullopt;
@@ -73,7 +86,7 @@ std::optional<int> precision_of(std::string_view text) {
 // Whether the default is the present time, with all digits that the source's type has.
 bool is_current_time(const copy_definition::column& column, std::string_view source_type) {
     constexpr int digits_max = 6;
-    std::string_view sql = column.default_sql;
+    auto sql = bare_default(column);
     if (source_type == "date" && (sql == "CURRENT_DATE" || sql == "(now())::date")) return true;
     int digits = digits_max;
     for (const auto& [call, kept] : {std::pair("date_trunc('second'::text, ", 0),
@@ -234,7 +247,7 @@ class gap_finder {
             out_.push_back(
                 {remedy::automatic, "give column " + copy.name + " the default " + value, sql});
         if (copy.default_sql.empty()) return;
-        const auto constant = constant_in(copy.default_sql);
+        const auto constant = constant_in(bare_default(copy));
         const bool is_same =
             is_now ? is_current_time(copy, type)
                    : constant && (*constant == text ||

@@ -106,6 +106,18 @@ TEST(definition_gaps, another_default_is_not_safe) {
         EXPECT_FALSE(is_safe(R"("defaults_to_now": true)", with(each))) << each;
 }
 
+TEST(definition_gaps, only_a_cast_to_the_type_of_the_column_is_harmless) {
+    const auto with = [](const char* type, const char* sql) {
+        return copy_definition::column{.name = "a", .type = type, .default_sql = sql};
+    };
+    EXPECT_FALSE(is_safe(R"("default": "1.5")", with("numeric(4,2)", "(1.5)::integer")));
+    EXPECT_TRUE(is_safe(R"("default": "1.5")", with("real", "(1.5)::real")));
+    EXPECT_TRUE(is_safe(R"("default": "ab")", with("character(2)", "'ab'::character(2)")));
+    EXPECT_TRUE(
+        is_safe(R"("defaults_to_now": true)",
+                with("timestamp(6) without time zone", "(now())::timestamp without time zone")));
+}
+
 TEST(definition_gaps, a_default_time_needs_the_digits_of_the_source) {
     const auto keeps = [](int digits, const char* sql) {
         const auto type = "timestamp(" + std::to_string(digits) + ") with time zone";
