@@ -144,10 +144,6 @@ std::string quoted_name(const table_name& name) {
     return quoted_name(name.database) + "." + quoted_name(name.table);
 }
 
-std::string quoted_for_postgres(std::string_view name) {
-    return quoted_with(name, '"', "\"");
-}
-
 std::string quoted_text(std::string_view text) {
     return quoted_with(text, '\'', "'\\");
 }

@@ -39,7 +39,6 @@ inline bool is_missing_table(const error& failure) {
 
 std::string quoted_name(std::string_view name);
 std::string quoted_name(const table_name& name);
-std::string quoted_for_postgres(std::string_view name);
 // For UTF-8 text.
 std::string quoted_text(std::string_view text);
 

@@ -3,9 +3,7 @@
 #include <algorithm>
 
 #include "base/text/ascii.hpp"
-#include "base/text/lists.hpp"
 #include "base/text/numbers.hpp"
-#include "connectors/mysql/server/session.hpp"
 #include "connectors/mysql/values/relation_of.hpp"
 
 namespace weir::connectors::mysql::verify {
@@ -54,6 +52,7 @@ class create_reader {
             columns_[*counter_].set("expression", "counter for each group of its key");
         return tree::object({{"columns", tree::array_of(columns_)},
                              {"indexes", tree::array_of(indexes_)},
+                             {"prefix_indexes", tree::array_of(prefix_indexes_)},
                              {"foreign_keys", tree::array_of(foreign_keys_)},
                              {"remarks", tree::array_of(remarks_)}});
     }
@@ -144,19 +143,9 @@ class create_reader {
     }
 
     struct index_parts {
-        std::vector<std::string> sql;  // for Postgres
         std::vector<std::string> descending;
-        bool has_prefix = false;
+        tree lengths = tree::object();  // of prefixes, by column
     };
-
-    void read_part(const std::string& name, index_parts& into) {
-        auto sql = quoted_for_postgres(name);
-        if (tokens_.accept("(")) {
-            sql = "substr(" + sql + ", 1, " + tokens_.take().text + ")";
-            into.has_prefix = true;
-        }
-        into.sql.push_back(std::move(sql));
-    }
 
     // Nothing if the list has an expression or a period.
     std::optional<tree> read_columns(index_parts* parts = nullptr) {
@@ -167,7 +156,9 @@ class create_reader {
             const auto name = tokens_.take().text;
             if (tokens_.is("without")) return std::nullopt;
             out.push_back(name);
-            if (parts != nullptr) read_part(name, *parts);
+            if (parts != nullptr && tokens_.accept("("))
+                parts->lengths.set(
+                    name, base::parse_number<std::int64_t>(tokens_.take().text).value_or(0));
             while (!tokens_.at_end() && (tokens_.depth() > 2 || !tokens_.is(", )"))) {
                 if (parts != nullptr && tokens_.is("desc")) parts->descending.push_back(name);
                 tokens_.take();
@@ -192,19 +183,17 @@ class create_reader {
                                "index " + name + " on an expression or a period");
             return;
         }
+        auto index = tree::object({{"name", name},
+                                   {"is_primary", is_primary},
+                                   {"is_unique", is_unique},
+                                   {"descending", tree::array_of(parts.descending)},
+                                   {"columns", std::move(*columns)}});
         // An index on the whole column would allow more rows, and fail on long values.
-        if (parts.has_prefix) {
-            remarks_.push_back(std::string("the source's ") + (is_unique ? "unique " : "") +
-                               "index " + name +
-                               " covers only a prefix; in Postgres, create it on (" +
-                               base::join(parts.sql, ", ") + ")");
-            if (!is_primary) return;
-        }
-        indexes_.push_back(tree::object({{"name", name},
-                                         {"is_primary", is_primary},
-                                         {"is_unique", is_unique},
-                                         {"descending", tree::array_of(parts.descending)},
-                                         {"columns", std::move(*columns)}}));
+        const bool has_prefix = !parts.lengths.members().empty();
+        if (!has_prefix || is_primary) indexes_.push_back(index);
+        if (!has_prefix) return;
+        index.set("lengths", std::move(parts.lengths));
+        prefix_indexes_.push_back(std::move(index));
     }
 
     void read_constraint() {
@@ -237,6 +226,7 @@ class create_reader {
     const table_definition& table_;
     std::vector<tree> columns_;
     std::vector<tree> indexes_;
+    std::vector<tree> prefix_indexes_;
     std::vector<tree> foreign_keys_;
     std::vector<std::string> remarks_;
     std::optional<std::size_t> counter_;  // the AUTO_INCREMENT column, in columns_

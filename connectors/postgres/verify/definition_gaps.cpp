@@ -147,6 +147,8 @@ class gap_finder {
         compare_order(source["columns"]);
         for (const auto& each : source["indexes"].items())
             compare_index(each);
+        for (const auto& each : source["prefix_indexes"].items())
+            note_prefix_index(each);
         for (const auto& each : source["foreign_keys"].items())
             compare_foreign_key(each);
         list_extra_constraints(source);
@@ -341,6 +343,19 @@ class gap_finder {
                                               std::string(source["name"].string());
         out_.push_back({is_primary ? remedy::required : remedy::optional,
                         "the copy lacks the " + subject, sql + "(" + parts + ");"});
+    }
+
+    void note_prefix_index(const tree& source) {
+        const auto parts = base::join(source["columns"].items(), ", ", [&](const tree& each) {
+            const auto column = connection::identifier(names_.of_column(each.string()));
+            const auto length = source["lengths"][each.string()].integer();
+            return length ? "substr(" + column + ", 1, " + std::to_string(*length) + ")" : column;
+        });
+        out_.push_back({remedy::optional, std::string("the source's ") +
+                                              (source["is_unique"].is_true() ? "unique " : "") +
+                                              "index " + std::string(source["name"].string()) +
+                                              " covers only a prefix; in Postgres, create it on (" +
+                                              parts + ")"});
     }
 
     bool is_same_key(const tree& source, const copy_definition::foreign_key& copy) const {
