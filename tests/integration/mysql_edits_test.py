@@ -408,6 +408,14 @@ def a_record_key_that_becomes_unique_is_read_again(shop):
             shop.run()
         shop.equal("t")
         shop.source("drop index code on t")
+    shop.source("alter table t add unique code(code)")
+    shop.equal("t")
+    shop.weir.stop()
+    shop.source("""drop index code on t; insert into t values (12, 1); delete from t where id = 12;
+        alter table t add constraint code unique (code)""")
+    shop.run()
+    shop.settle()
+    shop.equal("t")
 
 
 @scenario

@@ -119,6 +119,7 @@ void read_add(token_reader& tokens, statement& into) {
         return;
     }
     if (tokens.is("index key unique fulltext spatial constraint foreign check partition primary")) {
+        into.adds_unique_index |= has_ahead(tokens, "unique");
         into.may_drop_rows |= tokens.find("unique primary foreign check ,") && !tokens.is(",");
         return;
     }
@@ -286,7 +287,7 @@ void read_create(token_reader& tokens, statement& into) {
         return add_table(tokens, into);
     }
     if (tokens.is("definer trigger")) return read_copying_trigger(tokens, into);
-    into.may_drop_rows = tokens.accept("unique");
+    into.may_drop_rows = into.adds_unique_index = tokens.accept("unique");
     if (tokens.is("index")) return read_index_table(tokens, into);
     const bool is_temporary = tokens.accept("temporary");
     if (!tokens.accept("table")) return;

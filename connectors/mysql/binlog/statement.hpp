@@ -70,6 +70,7 @@ struct statement {
     bool sets_text_type = false;
     bool converts_text = false;  // to another character set, in all columns
     bool may_drop_rows = false;  // existing rows may not fit a new key or constraint
+    bool adds_unique_index = false;
     // Of CREATE TABLE ... LIKE. A trigger of pt-online-schema-change counts as an ALTER of the
     // table that it fills, with its own table as the model.
     std::optional<table_name> model = {};

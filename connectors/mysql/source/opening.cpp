@@ -451,8 +451,6 @@ void opening::survey() {
         table.topic.has_records |= !reads;
         table.topic.has_changes = false;
     }
-    for (const auto& each : captured_)
-        events_.follow_key_problem(task_.tables.entry(each.name));
     if (may_have_restarted_) stored.has_flushed_lazily = task_.facts.flushes_lazily();
     events_.follow_left_topics();
     stored.has_surveyed = true;

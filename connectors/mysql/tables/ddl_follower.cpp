@@ -187,7 +187,7 @@ result<> ddl_follower::complete_effects(statement& parsed) const {
     const auto key = key_of(*table);
     const auto effect = effect_on_generated_columns(*task_.server, *table, key, parsed);
     if (!effect) return pass(effect);
-    parsed.effect = std::max(parsed.effect, *effect);
+    parsed.effect = std::max({parsed.effect, *effect, effect_of_unique_index(*table, key, parsed)});
     if (shadowed == nullptr) return {};
     // The catalog may be ahead of the stream, but only it shows DDL that was not logged.
     const auto now = read_constraints(*task_.server, table->name);

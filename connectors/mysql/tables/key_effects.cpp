@@ -146,6 +146,16 @@ result<row_effect> effect_on_generated_columns(session& server, const table_stat
     return out;
 }
 
+// Until then, the delete of one duplicate may also have removed the other from the copies.
+row_effect effect_of_unique_index(const table_state& table, key_columns key,
+                                  const statement& parsed) {
+    if (!parsed.adds_unique_index || key.empty()) return row_effect::none;
+    const auto& own = table.definition->key;
+    const auto is_in_key = [&](auto index) { return std::ranges::count(key, index) > 0; };
+    const bool was_unique = !own.empty() && std::ranges::all_of(own, is_in_key);
+    return was_unique ? row_effect::none : row_effect::changes_values;
+}
+
 bool may_violate_constraint(const table_state& table, key_columns key,
                             const std::optional<constrained_columns>& constraints,
                             const statement& parsed) {
