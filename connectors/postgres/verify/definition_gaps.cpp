@@ -12,6 +12,8 @@
 namespace weir::connectors::postgres::verify {
 namespace {
 
+using namespace std::string_view_literals;
+
 // The statement is printed, and the output escapes the characters that could steer a terminal.
 std::string printable_literal(std::string_view text) {
     if (base::printable(text) == text) return connection::literal(text);
@@ -38,30 +40,32 @@ std::string without_modifier(std::string type) {
     return type;
 }
 
+std::string_view without_cast(std::string_view sql, std::string_view type) {
+    if (!sql.ends_with("::" + std::string(type))) return sql;
+    sql.remove_suffix(type.size() + 2);
+    return sql.starts_with('(') && sql.ends_with(')') ? sql.substr(1, sql.size() - 2) : sql;
+}
+
 // A cast to the column's own type changes nothing.
 std::string_view bare_default(const copy_definition::column& column) {
-    std::string_view sql = column.default_sql;
-    for (const auto& type : {column.type, without_modifier(column.type)}) {
-        if (!sql.ends_with("::" + type)) continue;
-        sql.remove_suffix(type.size() + 2);
-        return sql.starts_with('(') ? sql.substr(1, sql.size() - 2) : sql;
+    return without_cast(without_cast(column.default_sql, column.type),
+                        without_modifier(column.type));
+}
+
+// Removes a cast that keeps each constant which Postgres shows with it.
+std::string_view without_exact_cast(std::string_view sql, const std::string& base_type) {
+    const std::string_view own = base_type == "character" ? "bpchar" : std::string_view(base_type);
+    for (const std::string_view type : {own, "smallint"sv, "integer"sv, "bigint"sv, "numeric"sv,
+                                        "text"sv, "character varying"sv, "\"bit\""sv}) {
+        const auto bare = without_cast(sql, type);
+        // A cast to an integer rounds a number that has no quotes.
+        if (bare != sql && (bare.starts_with('\'') || !bare.contains('.'))) return bare;
     }
     return sql;
 }
 
-// Whether the text is a cast to a type without a modifier, or empty.
-bool is_plain_cast(std::string_view sql) {
-    return sql.find_first_of("'()|+-*/<>=") == std::string_view::npos;
-}
-
-// Takes a default as Postgres shows it, such as 1.5, (0)::bigint or 'a'::text. Nothing for an
-// expression.
+// Takes a default without its cast, such as 1.5 or 'a'. Nothing for an expression.
 std::optional<std::string> constant_in(std::string_view sql) {
-    // Another cast may round a fraction.
-    const auto cast = sql.find_first_not_of("0123456789", 1);
-    if (sql.starts_with('(') && cast != sql.npos && sql.substr(cast).starts_with(")::") &&
-        is_plain_cast(sql.substr(cast + 1)))
-        return std::string(sql.substr(1, cast - 1));
     const bool is_number = sql.find_first_not_of("0123456789.") == std::string_view::npos;
     if (is_number || sql == "true" || sql == "false") return std::string(sql);
     if (!sql.starts_with('\'')) return std::nullopt;
@@ -70,7 +74,7 @@ std::optional<std::string> constant_in(std::string_view sql) {
         if (sql.substr(at).starts_with("''"))
             ++at;
         else if (sql[at] == '\'')
-            return is_plain_cast(sql.substr(at + 1)) ? std::optional(out) : std::nullopt;
+            return at + 1 == sql.size() ? std::optional(out) : std::nullopt;
         out += sql[at];
     }
     return std::nullopt;
@@ -249,7 +253,8 @@ class gap_finder {
             out_.push_back(
                 {remedy::automatic, "give column " + copy.name + " the default " + value, sql});
         if (copy.default_sql.empty()) return;
-        const auto constant = constant_in(bare_default(copy));
+        const auto constant = constant_in(
+            without_exact_cast(bare_default(copy), without_modifier(cast_type_of(copy))));
         const bool is_same =
             is_now ? is_current_time(copy, type)
                    : constant && (*constant == text ||

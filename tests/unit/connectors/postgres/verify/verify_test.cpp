@@ -106,11 +106,16 @@ TEST(definition_gaps, another_default_is_not_safe) {
         EXPECT_FALSE(is_safe(R"("defaults_to_now": true)", with(each))) << each;
 }
 
-TEST(definition_gaps, only_a_cast_to_the_type_of_the_column_is_harmless) {
+TEST(definition_gaps, a_cast_that_may_change_the_default_is_not_safe) {
     const auto with = [](const char* type, const char* sql) {
         return copy_definition::column{.name = "a", .type = type, .default_sql = sql};
     };
     EXPECT_FALSE(is_safe(R"("default": "1.5")", with("numeric(4,2)", "(1.5)::integer")));
+    EXPECT_FALSE(is_safe(R"("default": "16777217")", with("bigint", "(16777217)::real")));
+    EXPECT_FALSE(is_safe(R"("default": "0.1")", with("double precision", "'0.1'::real")));
+    EXPECT_FALSE(is_safe(R"("default": "a ")", with("text", "'a '::bpchar")));
+    EXPECT_TRUE(is_safe(R"("default": "a")", with("character(2)", "'a'::bpchar")));
+    EXPECT_TRUE(is_safe(R"("default": "-1.5")", with("real", "'-1.5'::numeric")));
     EXPECT_TRUE(is_safe(R"("default": "1.5")", with("real", "(1.5)::real")));
     EXPECT_TRUE(is_safe(R"("default": "ab")", with("character(2)", "'ab'::character(2)")));
     EXPECT_TRUE(
