@@ -88,6 +88,7 @@ constexpr bool has_scale(encoding of) {
 enum class caveat : char {
     none = 0,
     order = 'o',
+    label_order = 'l',
     equality = 'e',
     money = 'm',
     other_type = 't',

@@ -316,4 +316,23 @@ def a_surrogate_in_json_is_a_problem(shop):
     shop.reports("shop.streamed has characters in column j")
 
 
+@scenario
+def sql_warns_that_it_orders_an_enum_by_bytes(shop):
+    shop.source("""create table items(id int primary key, e enum('low', 'mid', 'high'));
+        insert into items values (1, 'high'), (2, 'low'), (3, 'mid')""")
+
+    def ordered(by):
+        return weir("sql", "--bootstrap", shop.weir.address, "-q",
+                    f"select e from {form}_items order by {by}")
+
+    for form in "exact", "debezium":
+        shop.capture = {"format": form, "topic": form + "_{table}"}
+        shop.run()
+        shop.until(lambda: "3 rows" in ordered("e").stdout, "all rows")
+        assert "positions of its labels" in ordered("e").stderr
+        done = ordered("array_position(array['low', 'mid', 'high'], e)")
+        assert done.stdout.split()[2:5] == ["low", "mid", "high"], done
+        assert "labels" not in done.stderr
+
+
 main()

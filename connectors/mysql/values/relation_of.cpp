@@ -107,13 +107,16 @@ std::optional<std::string> binary_default(const column_definition& column) {
 }
 
 // Whether Debezium's form of the column differs from its form of the exact type.
+bool has_labels(column_kind kind) {
+    return kind == column_kind::enumeration || kind == column_kind::set;
+}
+
 bool has_own_form(const column_definition& column) {
     using enum column_kind;
     if (column.kind == integer) return column.size == (column.is_unsigned ? 8 : 1);
     if (column.kind == bit) return column.size > 1;
     if (column.kind == binary) return binary_default(column).has_value();
-    return std::ranges::count(std::array{year, enumeration, set, time, point, geometry, vector},
-                              column.kind) > 0;
+    return std::ranges::count(std::array{year, time, point, geometry, vector}, column.kind) > 0;
 }
 
 std::string escaped(std::string_view text, char special, char escape) {
@@ -206,6 +209,10 @@ cdc::failure convert_spatial(const cdc::codec& with, std::string_view text, aren
     return from.has_failed() ? "is an empty or damaged geometry" : nullptr;
 }
 
+std::pair<std::string, std::string> hint_of(connect::data::caveat differs) {
+    return {std::string(connect::data::caveat_hint), {static_cast<char>(differs)}};
+}
+
 cdc::codec label_codec(const cdc::column& column, bool is_set, cdc::schema_book& book) {
     // An ENUM may hold the empty text, which is no label. So SQL reads it as text.
     const std::string as_text = {static_cast<char>(connect::data::encoding::text), '0'};
@@ -214,7 +221,8 @@ cdc::codec label_codec(const cdc::column& column, bool is_set, cdc::schema_book&
                           .name = is_set ? "io.debezium.data.EnumSet" : "io.debezium.data.Enum",
                           .version = 1,
                           .parameters = {{"allowed", column.native_labels},
-                                         {std::string(connect::data::encoding_hint), as_text}}})};
+                                         {std::string(connect::data::encoding_hint), as_text},
+                                         hint_of(connect::data::caveat::label_order)}})};
 }
 
 }  // namespace
@@ -244,7 +252,8 @@ cdc::relation relation_of(const table_name& name, const table_definition& defini
         made.in_identity = true;
         made.not_null = !each.is_nullable;
         const bool is_bit_string = each.kind == column_kind::bit && each.size > 1;
-        if (has_day(each.kind) || is_bit_string || (!is_exact && has_own_form(each)))
+        if (has_day(each.kind) || is_bit_string || has_labels(each.kind) ||
+            (!is_exact && has_own_form(each)))
             made.native_type = static_cast<char>(each.kind);
         if (is_exact) continue;
         made.native_labels = base::join(
@@ -276,12 +285,13 @@ cdc::codec codec_of_native(const cdc::column& column, const cdc::codec_tools& wi
         return out;
     };
     if (with.options.format == cdc::event_format::exact) {
-        const std::string bits(1, static_cast<char>(connect::data::caveat::bit_string));
-        if (kind == bit)
-            return {.is = cdc::form::verbatim,
+        using connect::data::caveat;
+        if (kind == bit || has_labels(kind))
+            return {.is = kind == bit ? cdc::form::verbatim : cdc::form::text,
                     .schema = with.book.add(
                         {.optional = true,
-                         .parameters = {{std::string(connect::data::caveat_hint), bits}}})};
+                         .parameters = {
+                             hint_of(kind == bit ? caveat::bit_string : caveat::label_order)}})};
         auto out = make_exact_codec({column.type, column.modifier}, with.types, with.book);
         out.convert = convert_day;
         return out;

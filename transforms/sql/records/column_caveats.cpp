@@ -25,6 +25,10 @@ std::string_view difference_in(connect::data::caveat of, std::string_view operat
         case caveat::order:
             if (!orders) return {};
             return "is ordered by bytes here, but by its collation or enum type in Postgres";
+        case caveat::label_order:
+            if (operation != "ORDER BY") return {};
+            return "is ordered by bytes here, but by the positions of its labels in MySQL; order "
+                   "by array_position(ARRAY[labels], column) for that";
         case caveat::equality:
             if (!compares) return {};
             return "is compared by bytes here, but by a nondeterministic collation in Postgres";
