@@ -167,6 +167,9 @@ void backfill::start(table_state& table) {
     auto& task = with_.task;
     auto& read = table.reads.front();
     if (read.truncates) {
+        if (read.is_required())
+            task.host.info("table " + table.name.text() +
+                           " may have changed by a cascade: Weir reads its rows again");
         read = {read_kind::repair};
         with_.events.note_skipped_rows(table);
         with_.events.truncate(table);

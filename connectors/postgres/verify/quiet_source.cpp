@@ -24,7 +24,8 @@ database_result<void> quiet_source::refuse_records() {
                                                       " is not running; start it first"});
     if (*has_records)
         return still_changes(
-            "the sink's topics have new records, from a writer or from DDL in the last seconds");
+            "the sink's topics have new records, from a writer, or because the source reads a "
+            "table again, as after DDL");
     return {};
 }
 
