@@ -106,11 +106,11 @@ std::optional<std::string> binary_default(const column_definition& column) {
     return "\\x" + base::to_hex(*bytes);
 }
 
-// Whether Debezium's form of the column differs from its form of the exact type.
 bool has_labels(column_kind kind) {
     return kind == column_kind::enumeration || kind == column_kind::set;
 }
 
+// Whether Debezium's form of the column differs from its form of the exact type.
 bool has_own_form(const column_definition& column) {
     using enum column_kind;
     if (column.kind == integer) return column.size == (column.is_unsigned ? 8 : 1);

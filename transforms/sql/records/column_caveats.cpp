@@ -27,8 +27,8 @@ std::string_view difference_in(connect::data::caveat of, std::string_view operat
             return "is ordered by bytes here, but by its collation or enum type in Postgres";
         case caveat::label_order:
             if (operation != "ORDER BY") return {};
-            return "is ordered by bytes here, but by the positions of its labels in MySQL; order "
-                   "by array_position(ARRAY[labels], column) for that";
+            return "is ordered by bytes here, but by the positions of its labels in MySQL; for an "
+                   "ENUM, order by array_position(ARRAY[labels], column)";
         case caveat::equality:
             if (!compares) return {};
             return "is compared by bytes here, but by a nondeterministic collation in Postgres";
