@@ -421,4 +421,24 @@ def a_repair_on_the_former_primary_does_not_count_later(shop):
     assert not shop.events("items", "t")
 
 
+@scenario
+def a_record_key_is_checked_again_after_a_failover(shop):
+    primary, replica = create_pair(shop)
+    shop.source("create table t(id int primary key, code int not null, b int, unique one(code))")
+    shop.capture = {"dsn": primary.dsn(replica), "message.key.columns": "shop.t:code"}
+    shop.start_copy("t")
+    replica.catch_up(primary)
+    replica.sql("set sql_log_bin = 0; alter table shop.t drop index one, add unique two(code, b)")
+    primary.kill()
+    replica.promote()
+    shop.use(replica)
+    shop.reports("no unique index of shop.t")
+    shop.source("insert into t values (1, 1, 1), (2, 1, 2); delete from t where id = 2")
+    shop.settle()
+    # MariaDB does not shorten a unique index.
+    shop.source("create unique index one on t(code)" if replica.is_mariadb
+                else "alter table t drop b")
+    shop.expect("select id from shop.t", 1)
+
+
 main()

@@ -202,11 +202,13 @@ result<> change_writer::check_keys(const statement& parsed) {
         names.insert(names.end(), {former, name});
     for (const auto& name : names) {
         task.key_problems.erase(name);
-        if (task.tables.find(name) == nullptr) continue;
+        auto* table = task.tables.find(name);
+        if (table == nullptr) continue;
         const auto now = describe_table(*task.server, name);
         if (!now && now.error().kind == error_kind::temporary) return pass(now);
         auto problem = now ? key_problem(name, *now, task.settings) : "";
         if (!problem.empty()) task.key_problems[name] = std::move(problem);
+        with_.events.follow_key_problem(*table);
     }
     return {};
 }

@@ -261,13 +261,16 @@ void opening::note_grants(std::span<const finding> found) {
 result<> opening::check_findings() {
     const bool has_no_position = !task_.stored.reached;
     auto found = setting_findings(task_.facts, task_.settings, captured_);
+    // Another server may have other indexes for message.key.columns.
+    const bool reads_columns = is_first_ || (!task_.settings.events.keys.empty() &&
+                                             task_.stored.server != task_.facts.identity());
     const auto more =
-        table_findings(*task_.server, task_.facts, task_.settings, captured_, is_first_);
+        table_findings(*task_.server, task_.facts, task_.settings, captured_, reads_columns);
     if (!more) return pass(more);
     found.insert(found.end(), more->begin(), more->end());
     note_grants(found);
     std::string errors;
-    if (is_first_) {
+    if (reads_columns) {
         task_.rule_problems.clear();
         task_.key_problems.clear();
     }
@@ -451,6 +454,8 @@ void opening::survey() {
         table.topic.has_records |= !reads;
         table.topic.has_changes = false;
     }
+    for (const auto& each : captured_)
+        events_.follow_key_problem(task_.tables.entry(each.name));
     if (may_have_restarted_) stored.has_flushed_lazily = task_.facts.flushes_lazily();
     events_.follow_left_topics();
     stored.has_surveyed = true;

@@ -146,7 +146,7 @@ result<row_effect> effect_on_generated_columns(session& server, const table_stat
     return out;
 }
 
-// Until then, the delete of one duplicate may also have removed the other from the copies.
+// The catalog does not show that the index was missing during a backlog; see follow_key_problem().
 row_effect effect_of_unique_index(const table_state& table, key_columns key,
                                   const statement& parsed) {
     if (!parsed.adds_unique_index || key.empty()) return row_effect::none;

@@ -334,6 +334,15 @@ void table_events::repair(table_state& table, row_effect effect, const std::stri
     read_again(table, effect, reason);
 }
 
+// The delete of one duplicate has also removed the other from the copies.
+void table_events::follow_key_problem(table_state& table) {
+    const bool is_unfit = task_.key_problems.contains(table.name);
+    if (std::exchange(table.topic.has_unfit_key, is_unfit) == is_unfit) return;
+    task_.tables.note_change(table);
+    if (!is_unfit && table.topic.has_records)
+        repair(table, row_effect::changes_values, "may have had rows with equal record keys");
+}
+
 // The stream ignores the filter, and a row that an earlier read has matched may match no more.
 void table_events::note_skipped_rows(table_state& table) {
     if (!table.topic.has_records || task_.settings.snapshot.filter_of(table.name).empty()) return;

@@ -49,6 +49,8 @@ class table_events {
     void reload(table_state& table, const std::string& reason);
     // Repairs the table if its records were written under other options.
     void follow_options(table_state& table);
+    // Repairs the table if its key problem has ended.
+    void follow_key_problem(table_state& table);
     // Reports the tables whose topics have the rows of a table that is no longer captured.
     void follow_left_topics();
     void note_activity(table_state& table, const cdc::table_activity& activity);
