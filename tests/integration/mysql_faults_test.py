@@ -565,4 +565,19 @@ def a_large_transaction_spills(shop):
     assert peak <= 150, f"{peak:.0f} MiB were resident"
 
 
+@scenario
+def an_xa_change_names_the_file_that_has_its_row(shop):
+    shop.source(ITEMS)
+    shop.start_copy("items")
+    prepared = shop.source.connect()
+    execute(prepared, "xa start 'a'; update items set n = 7 where id = 1; xa end 'a'; xa prepare 'a'")
+    earlier = shop.source("show binary logs")[-1][0]
+    shop.source("flush binary logs")
+    execute(prepared, "xa commit 'a'")
+    prepared.close()
+    shop.apply("items", "update items set n = 8 where id = 1")
+    assert [each["source"]["file"] for each in shop.events("items", "u")] == [
+        earlier, shop.source("show binary logs")[-1][0]]
+
+
 main()

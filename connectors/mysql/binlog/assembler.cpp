@@ -356,6 +356,7 @@ void assembler::end_prepared(const statement& parsed) {
     }
     if (parsed.is == verb::xa_commit) {
         current_.log = found->second.log;
+        current_.facts.prepare_file = found->second.before.file;
         current_.facts.missing = std::move(found->second.facts.missing);
     } else {
         log_.forget(found->second.log);

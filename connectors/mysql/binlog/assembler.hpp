@@ -53,8 +53,9 @@ struct transaction {
     std::uint32_t server_id = 0;
     binlog_place begin = {};
     binlog_place end = {};
-    std::string xid = {};        // of an XA COMMIT or XA ROLLBACK
-    bool lacks_prepare = false;  // an XA COMMIT whose rows precede the stream
+    std::string xid = {};           // of an XA COMMIT or XA ROLLBACK
+    std::string prepare_file = {};  // has the rows of an XA COMMIT
+    bool lacks_prepare = false;     // an XA COMMIT whose rows precede the stream
     std::set<missing_rows> missing = {};
     std::vector<statement> ddl = {};          // precedes the rows
     std::optional<taken_over> takeover = {};  // counts the events of next_event()

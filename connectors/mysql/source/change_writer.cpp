@@ -246,6 +246,10 @@ result<> change_writer::take_event(const cdc::logged_message& logged) {
     task.origin.offset = logged.at.bytes;
     task.origin.row = 0;
     place_.at = lsn_of({author_.end.file, logged.at.bytes});
+    if (const auto& file = with_.stream.committed()->prepare_file; !file.empty()) {
+        task.origin.file = file;
+        place_.at = task.place().at;
+    }
     const bool is_readable = table_->layout && event_.has_all_columns;
     if (table_->is_parent && event_.may_omit_cascades) {
         const auto& graph = with_.cascades.graph();
