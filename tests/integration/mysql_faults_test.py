@@ -580,4 +580,19 @@ def an_xa_change_names_the_file_that_has_its_row(shop):
         earlier, shop.source("show binary logs")[-1][0]]
 
 
+@full_scenario
+@mysql_only
+def an_xa_transaction_without_a_gtid_has_its_own_id(shop):
+    shop.use_own_server("--gtid-mode=OFF").sql("grant lock tables on *.* to weir")
+    shop.source(ITEMS)
+    shop.capture = {"provide.transaction.metadata": True}
+    shop.start_copy("items")
+    shop.source("""flush binary logs; update items set n = 7 where id = 1;
+        xa start 'a'; update items set n = 7 where id = 2; xa end 'a'; xa prepare 'a'""")
+    shop.source.close()
+    shop.until(lambda: shop.source("xa recover"), "the prepared transaction")
+    shop.apply("items", "flush binary logs; xa commit 'a'")
+    assert len({each["transaction"]["id"] for each in shop.events("items", "u")}) == 2
+
+
 main()

@@ -134,7 +134,7 @@ result<> change_writer::follow_missing(const transaction& committed) {
 
 result<> change_writer::begin(const transaction& committed) {
     auto& task = with_.task;
-    task.origin.file = with_.stream.cursor().file;
+    task.origin.file = task.origin.commit_file = with_.stream.cursor().file;
     task.origin.offset = committed.begin.offset;
     if (auto followed = committed.missing.empty() ? result<>() : follow_missing(committed);
         !followed)

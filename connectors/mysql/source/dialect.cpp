@@ -53,7 +53,7 @@ void mysql_dialect::fill_source(std::span<weir_value> block, const cdc::change_o
 
 std::string mysql_dialect::transaction_id(const cdc::transaction_context& in) const {
     if (!origin_.gtid.empty()) return origin_.gtid;
-    return "file=" + origin_.file +
+    return "file=" + origin_.commit_file +
            ",pos=" + std::to_string(in.commit.bytes % lsn_of({1, 0}).bytes);
 }
 

@@ -15,6 +15,7 @@ struct event_origin {
     std::uint64_t offset = 0;
     std::int32_t row = 0;  // within its event
     // These apply only within a transaction.
+    std::string commit_file = {};  // differs from `file` if XA PREPARE is in an earlier one
     std::string gtid = {};
     std::uint32_t server_id = 0;
     std::uint32_t thread = 0;
