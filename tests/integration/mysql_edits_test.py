@@ -388,6 +388,7 @@ def a_chosen_key_must_be_unique_and_is_followed(shop):
     shop.source("drop index chosen on items")
     shop.reports("no unique index of shop.items")
     shop.source("alter table items drop primary key")
+    shop.reports("shop.items has lost its key")
     assert "no primary key ensures" in shop.check(shop.text(), "--connect")[1]
 
 
@@ -416,6 +417,14 @@ def a_record_key_that_becomes_unique_is_read_again(shop):
     shop.run()
     shop.settle()
     shop.equal("t")
+    shop.apply("t", "alter table t add b int, add unique pair(code, b)")
+    shop.weir.stop()
+    shop.source("""drop index code on t; insert into t(id, code) values (12, 1);
+        delete from t where id = 12; alter table t """ + (
+            "add if not exists code int unique" if shop.server.is_mariadb else "drop b"))
+    shop.run()
+    shop.settle()
+    shop.expect("select id from shop.t", 10, 20)
 
 
 @scenario

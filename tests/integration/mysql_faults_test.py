@@ -583,7 +583,7 @@ def an_xa_change_names_the_file_that_has_its_row(shop):
 @full_scenario
 @mysql_only
 def an_xa_transaction_without_a_gtid_has_its_own_id(shop):
-    shop.use_own_server("--gtid-mode=OFF").sql("grant lock tables on *.* to weir")
+    shop.use_own_server(WITHOUT_GTIDS).sql("grant lock tables on *.* to weir")
     shop.source(ITEMS)
     shop.capture = {"provide.transaction.metadata": True}
     shop.start_copy("items")

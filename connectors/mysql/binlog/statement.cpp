@@ -68,8 +68,7 @@ void read_added_column(token_reader& tokens, statement& into) {
         if (!is_list) tokens.accept("after");
         // Only KEY without UNIQUE makes the column NOT NULL.
         if (tokens.accept("unique")) {
-            // A list may also have indexes on other columns.
-            into.adds_unique_index |= is_list;
+            into.adds_unique_index = true;
             tokens.accept("key");
             continue;
         }

@@ -263,7 +263,7 @@ result<> opening::check_findings() {
     auto found = setting_findings(task_.facts, task_.settings, captured_);
     // Another server may have other indexes for message.key.columns.
     const bool reads_columns = is_first_ || (!task_.settings.events.keys.empty() &&
-                                             task_.stored.server != task_.facts.identity());
+                                             checked_server_ != task_.facts.identity());
     const auto more =
         table_findings(*task_.server, task_.facts, task_.settings, captured_, reads_columns);
     if (!more) return pass(more);
@@ -271,6 +271,7 @@ result<> opening::check_findings() {
     note_grants(found);
     std::string errors;
     if (reads_columns) {
+        checked_server_ = task_.facts.identity();
         task_.rule_problems.clear();
         task_.key_problems.clear();
     }

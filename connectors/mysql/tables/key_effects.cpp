@@ -149,7 +149,9 @@ result<row_effect> effect_on_generated_columns(session& server, const table_stat
 // The catalog does not show that the index was missing during a backlog; see follow_key_problem().
 row_effect effect_of_unique_index(const table_state& table, key_columns key,
                                   const statement& parsed) {
-    if (!parsed.adds_unique_index || key.empty()) return row_effect::none;
+    // A dropped column leaves a shorter index.
+    const bool adds_index = parsed.adds_unique_index || !parsed.dropped_columns.empty();
+    if (!adds_index || key.empty()) return row_effect::none;
     const auto& own = table.definition->key;
     const auto is_in_key = [&](auto index) { return std::ranges::count(key, index) > 0; };
     const bool was_unique = !own.empty() && std::ranges::all_of(own, is_in_key);

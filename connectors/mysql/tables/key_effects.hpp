@@ -19,7 +19,7 @@ bool renews_keys(const table_state& table, key_columns key, const statement& par
 // settings, such as the time zone.
 result<row_effect> effect_on_generated_columns(session& server, const table_state& table,
                                                key_columns key, const statement& parsed);
-// Copies need the rows again if the index may be the first to make the record key unique.
+// Copies need the rows again if a new index may be the first to make the record key unique.
 row_effect effect_of_unique_index(const table_state& table, key_columns key,
                                   const statement& parsed);
 
