@@ -5,6 +5,7 @@ import itertools
 
 import pymysql
 from mysql_pipeline import GATE, ITEMS, main, mysql_only, numbers, only_on
+from pipeline_process import weir
 from postgres_capture import component
 from sync_edits import problem, reset
 from sync_pair import EVOLVING, scenario
@@ -603,6 +604,23 @@ def a_table_is_read_again_when_it_stops_being_a_black_hole(shop):
     shop.restart()
     for table in "abcd":
         shop.apply(table, f"alter table {table} engine = InnoDB")
+
+
+@scenario
+def the_remedy_for_an_unrelated_type_leaves_a_right_copy(shop):
+    shop.source("create table t(id int primary key, v int); insert into t values (1, 20200102)")
+    shop.capture = {"format": "debezium"}
+    shop.start_copy()
+    shop.expect("select v from t", 20200102)
+    shop.source("alter table t modify v date")
+    shop.run_remedy(shop.problem("delete the table's topic"))
+    with shop.client() as client:
+        assert client.delete_topics(["shop.shop.t"]) == {"shop.shop.t": 0}
+    done = weir("snapshot", "shop", "shop.t", "--file", shop.weir.file)
+    assert done.returncode == 0, done
+    reset(shop, "copy")
+    shop.expect("select v::text from t", "2020-01-02")
+    shop.until(lambda: not shop.weir.trace("copy"), "no problem")
 
 
 main()

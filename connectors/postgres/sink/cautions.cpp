@@ -396,6 +396,9 @@ std::vector<std::string> roundings_of(const outline_change& change, const target
                       ", which rounds or alters its new values; run: ALTER TABLE " +
                       table.name.quoted() + " ALTER COLUMN " + column.quoted + " TYPE " +
                       each.base_type() + cast + "; ");
+        // Without a truncate event, the reset would also write the records of the former type.
+        if (lacks_cast && is_captured && !change.now.is_exact)
+            out.back() += "delete the table's topic, run `weir snapshot` for the table, ";
     }
     return out;
 }

@@ -497,7 +497,9 @@ class evolution_planner : plan_draft {
             out_.warnings.push_back(
                 described(column) + " changed from " + earlier.type + " to " + column.type +
                 " in the source, so values are rejected or keep the former type; to follow, run: " +
-                change + "NULL; then reset the sink, which writes the values again");
+                change + "NULL; " +
+                (in_.has_events ? "delete the table's topic, run `weir snapshot`, and " : "") +
+                "then reset the sink, which writes the values again");
             return;
         }
         if (!is_full_ || !can_follow) {
