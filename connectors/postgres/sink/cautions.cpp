@@ -398,7 +398,9 @@ std::vector<std::string> roundings_of(const outline_change& change, const target
                       each.base_type() + cast + "; ");
         // Without a truncate event, the reset would also write the records of the former type.
         if (lacks_cast && is_captured && !change.now.is_exact)
-            out.back() += "delete the table's topic, run `weir snapshot` for the table, ";
+            out.back() +=
+                "delete the table's topic, which loses the deleted rows and the history that the "
+                "copy may keep; run `weir snapshot` for the table, ";
     }
     return out;
 }

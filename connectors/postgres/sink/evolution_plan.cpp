@@ -498,7 +498,9 @@ class evolution_planner : plan_draft {
                 described(column) + " changed from " + earlier.type + " to " + column.type +
                 " in the source, so values are rejected or keep the former type; to follow, run: " +
                 change + "NULL; " +
-                (in_.has_events ? "delete the table's topic, run `weir snapshot`, and " : "") +
+                (in_.has_events ? "delete the table's topic, which loses its history; run `weir "
+                                  "snapshot`, and "
+                                : "") +
                 "then reset the sink, which writes the values again");
             return;
         }
