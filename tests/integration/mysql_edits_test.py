@@ -428,6 +428,19 @@ def a_record_key_that_becomes_unique_is_read_again(shop):
 
 
 @scenario
+def a_replacement_without_a_key_is_a_problem(shop):
+    shop.source("create table t(id int primary key, code int not null unique)")
+    shop.capture = {"message.key.columns": "shop.t:code"}
+    shop.start_copy("t")
+    shop.source("create table n as select * from t; drop table t; rename table n to t")
+    shop.reports("shop.t has lost its key")
+    shop.restart()
+    shop.reports("shop.t has lost its key")
+    shop.source("alter table t add primary key (code)")
+    shop.until(lambda: not shop.source_problems(), "the problem has ended")
+
+
+@scenario
 def a_filter_needs_a_key(shop):
     shop.source("create table log(n int)")
     shop.capture = {"snapshot.filter": {"shop.log": "n > 1"}}

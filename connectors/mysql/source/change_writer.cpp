@@ -9,7 +9,6 @@
 #include "connectors/mysql/server/catalog.hpp"
 #include "connectors/mysql/source/findings.hpp"
 #include "connectors/mysql/tables/hidden_columns.hpp"
-#include "connectors/mysql/values/relation_of.hpp"
 
 namespace weir::connectors::mysql {
 namespace {
@@ -31,12 +30,6 @@ bool has_changed(const row_cursor& rows, std::size_t column) {
     const auto& before = rows.before()[column];
     const auto& after = rows.after()[column];
     return before.is != after.is || before.data != after.data;
-}
-
-bool has_lost_key(const table_state& table, const table_definition& now,
-                  const cdc::event_options& options) {
-    return table.definition && !table.definition->key.empty() && now.key.empty() &&
-           !record_key_of(table.name, now, options).empty();
 }
 
 }  // namespace
@@ -213,10 +206,6 @@ result<> change_writer::check_keys(const statement& parsed) {
         if (table == nullptr) continue;
         const auto now = describe_table(*task.server, name);
         if (!now && now.error().kind == error_kind::temporary) return pass(now);
-        if (now && has_lost_key(*table, now->definition, task.settings.events))
-            task.note_doubt("table " + name.text() +
-                            " has lost its key, so nothing ensures that message.key.columns is "
-                            "unique; a copy keeps only one of the rows with the same key");
         auto problem = now ? key_problem(name, *now, task.settings) : "";
         if (!problem.empty()) task.key_problems[name] = std::move(problem);
         with_.events.follow_key_problem(*table);

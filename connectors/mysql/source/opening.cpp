@@ -261,9 +261,8 @@ void opening::note_grants(std::span<const finding> found) {
 result<> opening::check_findings() {
     const bool has_no_position = !task_.stored.reached;
     auto found = setting_findings(task_.facts, task_.settings, captured_);
-    // Another server may have other indexes for message.key.columns.
-    const bool reads_columns = is_first_ || (!task_.settings.events.keys.empty() &&
-                                             checked_server_ != task_.facts.identity());
+    // After a failover or a gap, message.key.columns may have other indexes.
+    const bool reads_columns = is_first_ || !task_.settings.events.keys.empty();
     const auto more =
         table_findings(*task_.server, task_.facts, task_.settings, captured_, reads_columns);
     if (!more) return pass(more);
@@ -271,7 +270,6 @@ result<> opening::check_findings() {
     note_grants(found);
     std::string errors;
     if (reads_columns) {
-        checked_server_ = task_.facts.identity();
         task_.rule_problems.clear();
         task_.key_problems.clear();
     }

@@ -48,8 +48,7 @@ class opening {
     bool has_other_server_ = false;    // the stored position belongs to another server
     bool may_have_restarted_ = false;  // the server may have restarted since that position
     bool may_have_crashed_ = false;
-    std::string lost_changes_;    // why all tables must be read again
-    std::string checked_server_;  // whose tables the task's key_problems describe
+    std::string lost_changes_;  // why all tables must be read again
     std::set<std::string> reported_;
 };
 

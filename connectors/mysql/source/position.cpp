@@ -242,6 +242,7 @@ topic_state topic_in(const tree& json) {
             .skipped = number_of<std::uint32_t>(json["skipped"]),
             .filter_digest = std::string(json["filter_digest"].string()),
             .has_skipped_rows = json["skipped_rows"].is_true(),
+            .had_key = json["had_key"].is_true(),
             .has_unfit_key = json["unfit_key"].is_true(),
             .difference = std::string(json["difference"].string()),
             .has_extra_rows = json["extra_rows"].is_true()};
@@ -362,6 +363,7 @@ std::string offset_of(const table_state& table) {
                              {"difference", table.topic.difference},
                              {"extra_rows", table.topic.has_extra_rows}});
     if (table.definition) out.set("definition", json_of(*table.definition));
+    if (table.topic.had_key) out.set("had_key", true);
     if (table.topic.has_unfit_key) out.set("unfit_key", true);
     if (table.topic.was_truncated) out.set("truncated", true);
     if (const auto& end = table.ignored_repair_end; end.file != 0)

@@ -163,6 +163,7 @@ void task_report::set_problem() {
             add(progress->second.error);
         if (table.is_present && !table.uncut_problem.empty()) add(table.uncut_problem);
         if (!table.is_present || task_.settings.accepts_differences) continue;
+        if (!table.lost_key_problem.empty()) add(table.lost_key_problem);
         if (!table.field_collision.empty()) add(table.field_collision);
         if (!table.key_rule_problem.empty())
             add(table.key_rule_problem + ". To forget this, set on_difference = \"accept\"");

@@ -154,8 +154,8 @@ row_effect effect_of_unique_index(const table_state& table, key_columns key,
     if (!adds_index || key.empty()) return row_effect::none;
     const auto& own = table.definition->key;
     const auto is_in_key = [&](auto index) { return std::ranges::count(key, index) > 0; };
-    const bool was_unique = !own.empty() && std::ranges::all_of(own, is_in_key);
-    return was_unique ? row_effect::none : row_effect::changes_values;
+    // A table without a key is read again when it gets one.
+    return std::ranges::all_of(own, is_in_key) ? row_effect::none : row_effect::changes_values;
 }
 
 bool may_violate_constraint(const table_state& table, key_columns key,

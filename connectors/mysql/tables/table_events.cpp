@@ -122,6 +122,15 @@ void table_events::check_fields(table_state& table, const cdc::relation& relatio
     };
     note(table.uncut_problem, uncut_problem(schema, *table.definition, options.columns));
     note(table.key_rule_problem, key_rule_problem(schema, options));
+    const bool has_key = !table.definition->key.empty();
+    const bool had_key = has_key || (table.topic.had_key && !task_.settings.accepts_differences);
+    if (std::exchange(table.topic.had_key, had_key) != had_key) task_.tables.note_change(table);
+    note(table.lost_key_problem,
+         had_key && !has_key && !record_key(relation, options).empty()
+             ? "table " + table.name.text() +
+                   " has lost its key, so nothing ensures that message.key.columns is unique; add "
+                   "a key, or set on_difference = \"accept\" for one start"
+             : "");
     auto collision = find_field_collision(relation, options);
     if (collision == table.field_collision) return;
     if (!collision.empty()) task_.host.warn(collision);
@@ -300,6 +309,7 @@ void table_events::renew(table_state& table, read_kind read) {
                        .has_changes = topic.has_changes,
                        .was_truncated = topic.was_truncated,
                        .destinations = topic.destinations,
+                       .had_key = topic.had_key,
                        .difference = topic.difference,
                        .has_extra_rows = topic.has_extra_rows},
              .epoch = table.epoch};

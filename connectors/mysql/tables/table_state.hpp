@@ -76,6 +76,7 @@ struct topic_state {
     std::uint32_t skipped = 0;                   // the cdc::operation_bit of each that it lacks
     std::string filter_digest = {};              // of the snapshot.filter of the last read
     bool has_skipped_rows = false;               // a repair may have left out rows that it had
+    bool had_key = false;                        // a table of this name has had a key of its own
     bool has_unfit_key = false;                  // the table has a key_problem()
     std::string difference = {};  // why it differs from the table; continues "table NAME "
     bool has_extra_rows = false;  // only a truncate event removes the difference
@@ -120,6 +121,7 @@ struct table_state {
     std::vector<std::size_t> required_dates = {};  // columns whose NOT NULL the definition has
     std::string field_collision = {};              // see cdc::find_field_collision()
     std::string uncut_problem = {};                // see hidden_columns.hpp
+    std::string lost_key_problem = {};
     std::string key_rule_problem = {};
     std::uint64_t lossy_count = 0;  // grows when records lack characters or values
     int unexplained_changes = 0;
