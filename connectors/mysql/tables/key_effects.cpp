@@ -154,8 +154,9 @@ row_effect effect_of_unique_index(const table_state& table, key_columns key,
     if (!adds_index || key.empty()) return row_effect::none;
     const auto& own = table.definition->key;
     const auto is_in_key = [&](auto index) { return std::ranges::count(key, index) > 0; };
-    // A table without a key is read again when it gets one.
-    return std::ranges::all_of(own, is_in_key) ? row_effect::none : row_effect::changes_values;
+    const bool may_have_duplicates =
+        own.empty() ? parsed.adds_unique_index : !std::ranges::all_of(own, is_in_key);
+    return may_have_duplicates ? row_effect::changes_values : row_effect::none;
 }
 
 bool may_violate_constraint(const table_state& table, key_columns key,
