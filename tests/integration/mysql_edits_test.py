@@ -604,4 +604,16 @@ def clear_values_before_a_truncate_count_after_a_restart(shop):
     shop.reports("in clear as shop.people.note")
 
 
+@scenario
+@only_on("mariadb")
+def the_rename_of_an_absent_column_is_no_leak(shop):
+    shop.source(ITEMS)
+    shop.capture = {"columns": {"mask": ["shop.items.s"]}}
+    shop.run()
+    shop.await_events("items", 3)
+    shop.source("alter table items rename column if exists absent to s")
+    shop.settle()
+    assert not shop.source_problems()
+
+
 main()

@@ -405,8 +405,11 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
     auto* shadowed = task_.tables.find_shadowed(name);
     if (const auto* captured = shadowed != nullptr ? shadowed : table) {
         const auto& next = parsed.renames.empty() ? captured->name : parsed.renames.front().second;
-        for (const auto& [former, now] : parsed.renamed_columns)
-            note_clear_values(*captured, former, {next.database, next.table, now});
+        for (const auto& [former, now] : parsed.renamed_columns) {
+            // With IF EXISTS, the statement may name a column that the table never had.
+            if (shadowed != nullptr || may_have_column(*captured, former))
+                note_clear_values(*captured, former, {next.database, next.table, now});
+        }
         note_kept_rows(task_, *captured, parsed);
     }
     // pt-online-schema-change creates its table without LIKE.
