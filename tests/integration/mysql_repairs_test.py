@@ -1,10 +1,12 @@
 """Goal: unusual DDL and keys leave no wrong row.
 Method: compare the copy in Postgres with the server."""
+import concurrent.futures
 import contextlib
 import itertools
 
 import pymysql
 from mysql_pipeline import GATE, ITEMS, main, mysql_only, numbers, only_on
+from mysql_server import execute
 from pipeline_process import weir
 from postgres_capture import component
 from sync_edits import problem, reset
@@ -621,6 +623,28 @@ def the_remedy_for_an_unrelated_type_leaves_a_right_copy(shop):
     reset(shop, "copy")
     shop.expect("select v::text from t", "2020-01-02")
     shop.until(lambda: not shop.weir.trace("copy"), "no problem")
+
+
+@scenario
+def a_partition_that_is_rebuilt_between_two_chunks_is_read(shop):
+    shop.source(f"""create table many(id int primary key) partition by hash(id) partitions 2;
+        insert into many select g from {numbers(1000)}; select get_lock('gate', 1)""")
+    shop.capture = {"snapshot.chunk_rows": 100, "snapshot.filter": {"shop.many": GATE}}
+    shop.more = shop.sink("copy", EVOLVING)
+    shop.run()
+
+    def await_state(state):
+        shop.until(lambda: shop.source(
+            f"select 1 from information_schema.processlist where state = '{state}'"), state)
+
+    await_state("User lock")
+    with concurrent.futures.ThreadPoolExecutor() as pool, shop.source.connect() as other:
+        rebuilt = pool.submit(execute, other, """set sql_log_bin = 0; use shop;
+            lock tables many write; alter table many rebuild partition p1; unlock tables""")
+        await_state("Waiting for table metadata lock")
+        shop.source("select release_lock('gate')")
+        rebuilt.result()
+    shop.equal("many")
 
 
 main()

@@ -20,6 +20,12 @@ std::unexpected<error> unreadable_value() {
     return fail(unreadable_value_text, error_kind::temporary);
 }
 
+// The first query opens the view, after it has locked the table against DDL. With an earlier view,
+// MySQL would skip the rows of a partition that was rebuilt meanwhile.
+result<> begin_transaction(session& server) {
+    return server.execute("START TRANSACTION READ ONLY");
+}
+
 }  // namespace
 
 void chunk_reader::start(read_job job) {
@@ -139,7 +145,7 @@ result<low_mark> chunk_reader::try_view(const table_name& table, bool wants_view
     if (settings_.has_gtids) {
         auto executed = read_executed_gtids(*server_);
         if (!executed) return pass(executed);
-        if (auto begun = begin_view(*server_); !begun) return pass(begun);
+        if (auto begun = begin_transaction(*server_); !begun) return pass(begun);
         return low_mark{std::move(*executed)};
     }
     // MySQL writes the binlog before a commit is visible, but not while the table is locked.
@@ -150,7 +156,7 @@ result<low_mark> chunk_reader::try_view(const table_name& table, bool wants_view
         done.error().text +=
             ". Without GTIDs, each chunk needs a brief LOCK TABLES: grant that. If writers "
             "keep the table locked, set gtid_mode to ON, or lower max_write_lock_count";
-    if (done) done = begin_view(*server_);
+    if (done) done = begin_transaction(*server_);
     const auto place = done ? read_binlog_end(**locker) : pass(done);
     if (!place) return pass(place);
     if (done = (*locker)->execute("UNLOCK TABLES"); !done) return pass(done);
@@ -223,6 +229,12 @@ result<> chunk_reader::read_keyless(const read_job& job, const row_query& query)
     const auto definition = std::make_shared<const table_definition>(query.definition());
     auto low = open_view(job, true);
     if (!low) return pass(low);
+    if (is_innodb && !server_->is_mariadb()) {
+        // The high mark must follow the view; see begin_transaction().
+        const auto opened =
+            server_->execute("SELECT 1 FROM " + quoted_name(job.table) + " LIMIT 1");
+        if (!opened) return opened;
+    }
     // The changes of other engines are visible before they are logged.
     if (!is_innodb && low->view_place) low->place = *low->view_place;
     auto high = read_binlog_end(*server_);

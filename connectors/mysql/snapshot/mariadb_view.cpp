@@ -53,15 +53,13 @@ binlog_place visible_place::step(const observation& next) {
     return visible_;
 }
 
-result<> begin_view(session& server) {
-    return server.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY");
-}
-
 // An XA COMMIT that was logged first, and is then no longer listed as prepared, is visible.
 result<low_mark> open_mariadb_view(session& server, visible_place& visible, bool wants_view_place) {
     const auto before = observe(server);
     auto prepared = before ? read_prepared_xids(server) : pass(before);
-    const auto begun = prepared ? begin_view(server) : pass(prepared);
+    const auto begun = prepared
+                           ? server.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY")
+                           : pass(prepared);
     const auto place = begun ? read_view_place(server) : pass(begun);
     if (!place) return pass(place);
     low_mark out = {.place = std::min(*place, visible.step(*before)),

@@ -26,8 +26,6 @@ class visible_place {
     std::optional<observation> pending_;
 };
 
-result<> begin_view(session& server);
-
 // With `wants_view_place`, sets the mark's `view_place` if three queries return the same place.
 result<low_mark> open_mariadb_view(session& server, visible_place& visible, bool wants_view_place);
 
