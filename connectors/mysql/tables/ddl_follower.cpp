@@ -406,8 +406,8 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
     if (const auto* captured = shadowed != nullptr ? shadowed : table) {
         const auto& next = parsed.renames.empty() ? captured->name : parsed.renames.front().second;
         for (const auto& [former, now] : parsed.renamed_columns) {
-            // With IF EXISTS, the statement may name a column that the table never had.
-            if (shadowed != nullptr || may_have_column(*captured, former))
+            if (!parsed.may_lack_renamed_column || shadowed != nullptr ||
+                may_have_column(*captured, former))
                 note_clear_values(*captured, former, {next.database, next.table, now});
         }
         note_kept_rows(task_, *captured, parsed);
