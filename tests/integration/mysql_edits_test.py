@@ -441,6 +441,20 @@ def a_replacement_without_a_key_is_a_problem(shop):
 
 
 @scenario
+def a_chosen_key_lets_a_table_without_a_key_be_repaired(shop):
+    shop.source("create table t(a int, b int, unique(a, b)); insert into t values (1, 1), (1, 2)")
+    shop.capture = {"format": "debezium", "message.key.columns": "shop.t:a"}
+    shop.start_copy()
+    shop.expect("select a from t", 1)
+    shop.source("delete from t where b = 2")
+    shop.expect("select count(*) from t", 0)
+    shop.source("create unique index one on t(a)" if shop.server.is_mariadb
+                else "alter table t drop b")
+    shop.expect("select a from t", 1)
+    assert not shop.source_problems()
+
+
+@scenario
 def a_filter_needs_a_key(shop):
     shop.source("create table log(n int)")
     shop.capture = {"snapshot.filter": {"shop.log": "n > 1"}}

@@ -154,8 +154,7 @@ row_effect effect_of_unique_index(const table_state& table, key_columns key,
     if (!adds_index || key.empty()) return row_effect::none;
     const auto& own = table.definition->key;
     const auto is_in_key = [&](auto index) { return std::ranges::count(key, index) > 0; };
-    const bool may_have_duplicates =
-        own.empty() ? parsed.adds_unique_index : !std::ranges::all_of(own, is_in_key);
+    const bool may_have_duplicates = own.empty() || !std::ranges::all_of(own, is_in_key);
     return may_have_duplicates ? row_effect::changes_values : row_effect::none;
 }
 

@@ -369,7 +369,10 @@ void table_events::note_whole_read(table_state& table) {
 void table_events::read_again(table_state& table, row_effect effect, const std::string& reason) {
     const auto& settings = task_.settings;
     const bool is_being_read = !table.reads.empty() && table.reads.front().is_required();
-    const bool is_keyless = table.definition && table.definition->key.empty();
+    // Without `exact`, the new rows replace those with the same message.key.columns.
+    const bool is_keyless =
+        table.definition && table.definition->key.empty() &&
+        (settings.events.format == cdc::event_format::exact || key_of(table).empty());
     const bool leaves_rows =
         table.topic.has_records && (effect == row_effect::replaces_rows || is_keyless);
     if (!is_being_read && (!settings.snapshot.repairs || !settings.snapshot.reads(table.name)))
