@@ -455,6 +455,19 @@ def a_chosen_key_lets_a_table_without_a_key_be_repaired(shop):
 
 
 @scenario
+def a_repair_that_removes_kept_rows_is_a_problem(shop):
+    shop.source("""create table t(a int not null, b int, c int);
+        insert into t values (1, 1, 1), (2, 2, 2)""")
+    shop.capture = {"message.key.columns": "shop.t:a", "skipped.operations": "d"}
+    shop.start_copy("t")
+    shop.source("delete from t where a = 1; alter table t drop c")
+    shop.settle()
+    assert not shop.events("t", "t") and not shop.source_problems()
+    shop.source("alter table t modify b bigint")
+    shop.reports("shop.t", "has removed the deleted rows")
+
+
+@scenario
 def a_filter_needs_a_key(shop):
     shop.source("create table log(n int)")
     shop.capture = {"snapshot.filter": {"shop.log": "n > 1"}}

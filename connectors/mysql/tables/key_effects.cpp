@@ -150,7 +150,11 @@ result<row_effect> effect_on_generated_columns(session& server, const table_stat
 row_effect effect_of_unique_index(const table_state& table, key_columns key,
                                   const statement& parsed) {
     // A dropped column leaves a shorter index.
-    const bool adds_index = parsed.adds_unique_index || !parsed.dropped_columns.empty();
+    const auto may_be_indexed = [&](const std::string& name) {
+        return !table.constraints || base::contains_in_any_case(table.constraints->keyed, name);
+    };
+    const bool adds_index =
+        parsed.adds_unique_index || std::ranges::any_of(parsed.dropped_columns, may_be_indexed);
     if (!adds_index || key.empty()) return row_effect::none;
     const auto& own = table.definition->key;
     const auto is_in_key = [&](auto index) { return std::ranges::count(key, index) > 0; };

@@ -380,10 +380,15 @@ void table_events::read_again(table_state& table, row_effect effect, const std::
                                reason + ", and the snapshot options do not allow reading it again",
                                leaves_rows);
     task_.host.info("table " + table.name.text() + " " + reason + ": Weir reads its rows again");
-    if (leaves_rows && settings.events.format == cdc::event_format::exact)
+    if (leaves_rows && settings.events.format == cdc::event_format::exact) {
+        if (settings.events.skipped.contains('d'))
+            task_.note_doubt("table " + table.name.text() + " " + reason +
+                             ", so a truncate event has removed the deleted rows that copies kept "
+                             "because of skipped.operations");
         truncate(table);
-    else if (leaves_rows)
+    } else if (leaves_rows) {
         note_difference(table, reason + ", and its topic keeps the earlier rows", true);
+    }
     task_.tables.add_read(table, {read_kind::repair});
 }
 
