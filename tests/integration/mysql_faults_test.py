@@ -570,7 +570,8 @@ def an_xa_change_names_the_file_that_has_its_row(shop):
     shop.source(ITEMS)
     shop.start_copy("items")
     prepared = shop.source.connect()
-    execute(prepared, "xa start 'a'; update items set n = 7 where id = 1; xa end 'a'; xa prepare 'a'")
+    execute(prepared, """xa start 'a'; update items set n = 7 where id = 1; xa end 'a';
+        xa prepare 'a'""")
     earlier = shop.source("show binary logs")[-1][0]
     shop.source("flush binary logs")
     execute(prepared, "xa commit 'a'")

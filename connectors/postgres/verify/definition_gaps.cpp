@@ -240,6 +240,8 @@ class gap_finder {
         const auto alter = alter_ + "ALTER " + connection::identifier(copy.name);
         const auto present = "column " + copy.name + " has the default " + copy.default_sql;
         const bool is_now = source["defaults_to_now"].is_true();
+        if (!copy.sequence.empty() && copy.default_sql.empty())
+            out_.push_back({remedy::optional, "column " + copy.name + " counts only in the copy"});
         if (!is_now && !source["default"].is_string()) {
             if (!copy.default_sql.empty())
                 out_.push_back({remedy::optional, present + " only in the copy"});

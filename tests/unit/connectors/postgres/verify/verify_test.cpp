@@ -60,6 +60,13 @@ TEST(definition_gaps, keeps_the_defaults_and_sequences_of_the_copy) {
     EXPECT_EQ(gaps[1].needs, definition_gap::remedy::required);
 }
 
+TEST(definition_gaps, notes_an_identity_that_only_the_copy_has) {
+    const auto gaps = gaps_of(R"({"columns": [{"name": "a"}]})",
+                              {.name = {"s", "t"}, .columns = {{"a", "integer", "s.own", true}}});
+    ASSERT_EQ(gaps.size(), 1U);
+    EXPECT_EQ(gaps[0].text, "column a counts only in the copy");
+}
+
 bool is_safe(std::string_view source, copy_definition::column column) {
     copy_definition copy = {.name = {"s", "t"}};
     copy.stored.columns.push_back({.name = column.name, .cast_type = column.type});
