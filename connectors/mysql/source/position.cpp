@@ -179,6 +179,18 @@ bool hides_key(const table_state& table) {
            });
 }
 
+tree reads_of(const table_state& table) {
+    auto reads = tree::array();
+    for (const auto& each : table.reads)
+        reads.push_back(
+            tree::object({{"kind", std::string(1, static_cast<char>(each.kind))},
+                          {"where", each.condition},
+                          {"after", hides_key(table) ? tree::array() : tree::array_of(each.after)},
+                          {"truncates", each.truncates},
+                          {"added_at", each.added_at ? json_of(*each.added_at) : tree()}}));
+    return reads;
+}
+
 void add_hidden_columns(const table_state& table, tree& into) {
     auto names = tree::array();
     auto truncated = tree::object();
@@ -386,15 +398,7 @@ std::string offset_of(const table_state& table) {
     for (const auto& each : table.foreign_keys)
         keys.push_back(json_of(each));
     out.set("foreign_keys", std::move(keys));
-    auto reads = tree::array();
-    for (const auto& each : table.reads)
-        reads.push_back(
-            tree::object({{"kind", std::string(1, static_cast<char>(each.kind))},
-                          {"where", each.condition},
-                          {"after", hides_key(table) ? tree::array() : tree::array_of(each.after)},
-                          {"truncates", each.truncates},
-                          {"added_at", each.added_at ? json_of(*each.added_at) : tree()}}));
-    out.set("reads", std::move(reads));
+    out.set("reads", reads_of(table));
     return out.dump();
 }
 

@@ -463,6 +463,14 @@ class evolution_planner : plan_draft {
              column.missing});
     }
 
+    // A captured table's topic keeps the records of the former type.
+    std::string rewrite_advice() const {
+        const std::string reset = "then reset the sink, which writes the values again";
+        if (!in_.has_events) return reset;
+        return "delete the table's topic, which loses its history; run `weir snapshot`, and " +
+               reset;
+    }
+
     void retype(const outline_column& earlier, const outline_column& column) {
         if (in_.before->is_exact != in_.now.is_exact) return;
         const auto& existing = *stored(column.name);
@@ -497,11 +505,7 @@ class evolution_planner : plan_draft {
             out_.warnings.push_back(
                 described(column) + " changed from " + earlier.type + " to " + column.type +
                 " in the source, so values are rejected or keep the former type; to follow, run: " +
-                change + "NULL; " +
-                (in_.has_events ? "delete the table's topic, which loses its history; run `weir "
-                                  "snapshot`, and "
-                                : "") +
-                "then reset the sink, which writes the values again");
+                change + "NULL; " + rewrite_advice());
             return;
         }
         if (!is_full_ || !can_follow) {
