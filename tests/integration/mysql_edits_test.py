@@ -464,7 +464,10 @@ def a_repair_that_removes_kept_rows_is_a_problem(shop):
     shop.settle()
     assert not shop.events("t", "t") and not shop.source_problems()
     shop.source("alter table t modify b bigint")
-    shop.reports("shop.t", "has removed the deleted rows")
+    shop.reports("shop.t had", "may have removed the deleted rows")
+    shop.source("""create table u(id int primary key); insert into u values (1);
+        create table spare like u; drop table u; rename table spare to u""")
+    shop.reports("shop.u had")
 
 
 @scenario

@@ -260,6 +260,12 @@ void table_events::truncate(table_state& table) {
     if (table.topic.has_records) {
         task_.writer->truncate(describe(table), task_.place());
         if (!check_truncate(table)) return;
+        const bool starts_over =
+            task_.stored.replaces_rows || task_.settings.snapshot.mode == snapshot_mode::always;
+        if (task_.settings.events.skipped.contains('d') && !starts_over)
+            task_.note_doubt("table " + table.name.text() +
+                             " had to be read again after a truncate event, which may have removed "
+                             "the deleted rows that copies kept because of skipped.operations");
     }
     table.topic.skipped = 0;
     table.topic.was_truncated |= table.topic.has_records;
@@ -380,15 +386,10 @@ void table_events::read_again(table_state& table, row_effect effect, const std::
                                reason + ", and the snapshot options do not allow reading it again",
                                leaves_rows);
     task_.host.info("table " + table.name.text() + " " + reason + ": Weir reads its rows again");
-    if (leaves_rows && settings.events.format == cdc::event_format::exact) {
-        if (settings.events.skipped.contains('d'))
-            task_.note_doubt("table " + table.name.text() + " " + reason +
-                             ", so a truncate event has removed the deleted rows that copies kept "
-                             "because of skipped.operations");
+    if (leaves_rows && settings.events.format == cdc::event_format::exact)
         truncate(table);
-    } else if (leaves_rows) {
+    else if (leaves_rows)
         note_difference(table, reason + ", and its topic keeps the earlier rows", true);
-    }
     task_.tables.add_read(table, {read_kind::repair});
 }
 
