@@ -330,7 +330,7 @@ void backfill::write_rows() {
         place.excluded = next_row_ == 0 ? std::string_view(excluded_) : "";
         place.redefined = begins_reread && is_exact ? connect::data::all_rows : "";
         place.begins_keyless_load =
-            begins_reread && table.topic.has_records && chunk_->definition->key.empty();
+            begins_reread && table.topic.has_records && table.record_key.empty();
         with_.events.before_row(table, row);
         if (!task.writer
                  ->row({.op = cdc::operation::read, .of = table.relation.get(), .after = row},
