@@ -182,6 +182,13 @@ class gap_finder {
         compare_type(source, *copy);
         if (source["next_value"].is_string())
             return add_counter(*copy, std::string(source["next_value"].string()));
+        if (!copy->sequence.empty() && copy->default_sql.empty()) {
+            const bool has_default =
+                source["default"].is_string() || source["expression"].is_string();
+            return out_.push_back({has_default ? remedy::required : remedy::optional,
+                                   "column " + name + " counts only in the copy",
+                                   alter + " DROP IDENTITY;"});
+        }
         if (!source["expression"].is_string()) return compare_default(source, *copy);
         const auto wanted = "the source's " + std::string(source["expression"].string());
         if (!copy->has_default)
@@ -240,8 +247,6 @@ class gap_finder {
         const auto alter = alter_ + "ALTER " + connection::identifier(copy.name);
         const auto present = "column " + copy.name + " has the default " + copy.default_sql;
         const bool is_now = source["defaults_to_now"].is_true();
-        if (!copy.sequence.empty() && copy.default_sql.empty())
-            out_.push_back({remedy::optional, "column " + copy.name + " counts only in the copy"});
         if (!is_now && !source["default"].is_string()) {
             if (!copy.default_sql.empty())
                 out_.push_back({remedy::optional, present + " only in the copy"});

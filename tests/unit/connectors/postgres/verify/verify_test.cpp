@@ -77,6 +77,16 @@ bool is_safe(std::string_view source, copy_definition::column column) {
     return std::ranges::count(gaps, definition_gap::remedy::required, &definition_gap::needs) == 0;
 }
 
+TEST(definition_gaps, an_identity_is_not_safe_in_place_of_a_default) {
+    copy_definition copy = {.name = {"s", "t"}, .columns = {{"a", "integer", "s.own", true}}};
+    for (const std::string member : {"default", "expression"}) {
+        const auto gaps =
+            gaps_of(R"({"columns": [{"name": "a", ")" + member + R"(": "7"}]})", copy);
+        ASSERT_EQ(gaps.size(), 1U);
+        EXPECT_EQ(gaps[0].needs, definition_gap::remedy::required);
+    }
+}
+
 TEST(definition_gaps, a_column_that_rounds_is_not_safe) {
     EXPECT_FALSE(is_safe(R"("type": "double precision")", {"a", "integer"}));
     EXPECT_FALSE(is_safe(R"x("type": "numeric(5,2)")x", {"a", "bigint"}));
