@@ -227,12 +227,13 @@ class column_checker {
     void finish() {
         constexpr std::size_t names_max = 5;
         for (const auto& each : unused_)
-            into_.push_back(
-                {.is = severity::stops_new_source,
-                 .text = "the column rule " + each.text() +
-                         " matches no column, so it hides nothing; write DATABASE.TABLE.COLUMN",
-                 .option = each.option(),
-                 .unused_rule = each});
+            into_.push_back({.is = severity::stops_new_source,
+                             .text = "the column rule " + each.text() +
+                                     " matches no column; write DATABASE.TABLE.COLUMN. If its "
+                                     "column or table was renamed, the rule may still hide it, so "
+                                     "write the new name instead of removing the rule",
+                             .option = each.option(),
+                             .unused_rule = each});
         for (const auto& each : unmatched_)
             warn(each.option(),
                  "the pattern " + each.text() + " matches no column, so it has no effect");
