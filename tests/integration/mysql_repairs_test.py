@@ -475,6 +475,20 @@ def a_renamed_column_is_a_problem_if_deletes_are_skipped(shop):
 
 
 @scenario
+def ddl_that_alters_or_leaves_kept_rows_is_a_problem(shop):
+    shop.source(ITEMS)
+    shop.capture = {"skipped.operations": "d"}
+    shop.start_copy("items")
+    shop.apply("items", "alter table items modify s varchar(30), modify n bigint")
+    shop.settle()
+    assert not shop.source_problems()
+    shop.source("alter table items modify s varchar(3)")
+    shop.reports("column s of table shop.items has a new type")
+    shop.source("rename table items to goods")
+    shop.reports("shop.items was renamed")
+
+
+@scenario
 def a_replaced_table_keeps_the_values_of_kept_rows(shop):
     shop.source(ITEMS)
     shop.start_copy("items", **{"truncate.enabled": False})

@@ -231,7 +231,7 @@ class column_checker {
                              .text = "the column rule " + each.text() +
                                      " matches no column; write DATABASE.TABLE.COLUMN. If its "
                                      "column or table was renamed, the rule may still hide it, so "
-                                     "write the new name instead of removing the rule",
+                                     "add a rule for the new name before you remove this one",
                              .option = each.option(),
                              .unused_rule = each});
         for (const auto& each : unmatched_)

@@ -75,17 +75,14 @@ bool may_have_column(const table_state& table, const std::string& column) {
 // Copies treat a renamed column as dropped and added, and no read brings back deleted rows.
 void note_kept_rows(task_state& task, const table_state& table, const statement& parsed) {
     const auto& options = task.settings.events;
-    const bool may_lack_deletes = (table.topic.skipped & cdc::operation_bit('d')) != 0 ||
-                                  options.skipped.contains('d') ||
-                                  !table.topic.filter_steps.empty();
-    if (!table.topic.has_records || !may_lack_deletes) return;
     for (const auto& [former, name] : parsed.renamed_columns) {
         const auto only = with_column(table, former);
         if (!may_have_column(table, former) ||
             !options.columns.captures(only, only.columns.front()))
             continue;
-        // The source numbers columns by their names in lower case.
-        if (base::equals_ignoring_case(former, name)) continue;
+        // With `exact`, the source numbers columns by their names in lower case.
+        const bool is_exact = options.format == cdc::event_format::exact;
+        if (is_exact ? base::equals_ignoring_case(former, name) : former == name) continue;
         auto text = "a statement renames column " + former;
         text += " of table " + table.name.text();
         text += " to " + name;
@@ -410,7 +407,7 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
                 may_have_column(*captured, former))
                 note_clear_values(*captured, former, {next.database, next.table, now});
         }
-        note_kept_rows(task_, *captured, parsed);
+        if (events_.may_keep_deleted_rows(*captured)) note_kept_rows(task_, *captured, parsed);
     }
     // pt-online-schema-change creates its table without LIKE.
     if (const auto* known = task_.tables.find_known(name);
@@ -482,6 +479,11 @@ void ddl_follower::rename(const statement& parsed) {
         const bool is_followed = std::ranges::any_of(moved, [&](const auto& each) {
             return each.second.name == name && task_.settings.captures(each.first);
         });
+        if (const auto* table = task_.tables.find(name);
+            is_followed && table != nullptr && events_.may_keep_deleted_rows(*table))
+            task_.note_doubt("table " + name.text() +
+                             " was renamed, so its new copies lack the deleted rows that the "
+                             "former ones have kept because of skipped.operations or smt");
         vacate(name, is_followed ? "dropped" : "renamed");
     }
     for (const auto& [name, former] : moved)

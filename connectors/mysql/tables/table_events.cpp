@@ -71,6 +71,7 @@ void table_events::adopt(table_state& table, const table_definition& definition,
                                   !keeps_columns(table, key_of(table), definition);
     const auto former_key = table.topic.key_digest;
     const auto tolerated = std::max(table.unexplained_changes, unexplained_changes_max);
+    if (table.definition) check_kept_values(table, definition);
     if (table.definition) follow_change(table, definition);
     if (const auto guesses = inherit_rules(table, definition); !guesses.empty())
         note_difference(table,
@@ -112,6 +113,27 @@ void table_events::adopt(table_state& table, const table_definition& definition,
     const auto json = definition_json(table, schema, options);
     if (json != table.written_definition || begins_snapshot)
         write_definition(table, json, begins_snapshot);
+}
+
+bool table_events::may_keep_deleted_rows(const table_state& table) {
+    const auto& options = task_.settings.events;
+    const auto steps = steps_.of_topic(
+        topic_of({.schema = table.name.database, .table = table.name.table}, options));
+    return table.topic.has_records &&
+           (((table.topic.skipped | steps.skipped) & cdc::operation_bit('d')) != 0 ||
+            options.skipped.contains('d') || !table.topic.filter_steps.empty());
+}
+
+// A copy converts its column for all rows, but no read brings back the deleted ones.
+void table_events::check_kept_values(const table_state& table, const table_definition& next) {
+    if (!may_keep_deleted_rows(table)) return;
+    for (const auto& before : table.definition->columns) {
+        const auto now = std::ranges::find(next.columns, before.name, &column_definition::name);
+        if (now == next.columns.end() || keeps_key_values(before, *now)) continue;
+        task_.note_doubt("column " + before.name + " of table " + table.name.text() +
+                         " has a new type, which may alter the deleted rows that copies keep "
+                         "because of skipped.operations or smt");
+    }
 }
 
 void table_events::check_fields(table_state& table, const cdc::relation& relation) {

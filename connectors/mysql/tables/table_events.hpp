@@ -35,6 +35,9 @@ class table_events {
     // The columns of its record key. The table has a definition.
     std::vector<std::uint16_t> key_of(const table_state& table);
 
+    // Whether copies may keep deleted rows, because skipped.operations or smt drops deletes.
+    bool may_keep_deleted_rows(const table_state& table);
+
     // Reports a table that a query may have filled with hidden values. `cause` continues its name.
     void note_unknown_origin(const table_state& table, std::string_view cause);
     // Another table has the name now, or the table is captured again. `read` is queued.
@@ -72,6 +75,7 @@ class table_events {
     // Stores where its records go, and through which steps. Returns whether the destination may
     // lack deletes: it is a former one, or a step that may have dropped them is gone.
     bool note_route(table_state& table, const cdc::relation& relation) const;
+    void check_kept_values(const table_state& table, const table_definition& next);
     void check_fields(table_state& table, const cdc::relation& relation);
     void note_left_topic(const table_state& table);
     void follow_left_topic(table_state& table);
