@@ -467,19 +467,23 @@ def a_renamed_column_is_a_problem_if_deletes_are_skipped(shop):
     shop.source(ITEMS)
     shop.capture = {"skipped.operations": "d"}
     shop.start_copy("items")
-    shop.source("delete from items where id = 1; alter table items change S s varchar(30)")
+    shop.source("delete from items where id = 1; alter table items change s s varchar(30)")
     shop.settle()
     assert not shop.source_problems()
+    shop.expect("select s from shop.items where id = 1", "a")
+    shop.source("alter table items rename column s to S")
+    shop.reports("renames column s of table shop.items to S")
     shop.source("alter table items change n m int")
     shop.reports("renames column n of table shop.items to m")
 
 
 @scenario
 def ddl_that_alters_or_leaves_kept_rows_is_a_problem(shop):
-    shop.source(ITEMS)
+    shop.source(ITEMS + "alter table items add d decimal(6, 2), add at datetime")
     shop.capture = {"skipped.operations": "d"}
     shop.start_copy("items")
-    shop.apply("items", "alter table items modify s varchar(30), modify n bigint")
+    shop.apply("items", """alter table items modify s varchar(30), modify n bigint not null,
+        modify d decimal(10, 3), modify at datetime(6)""")
     shop.settle()
     assert not shop.source_problems()
     shop.source("alter table items modify s varchar(3)")

@@ -77,12 +77,9 @@ void note_kept_rows(task_state& task, const table_state& table, const statement&
     const auto& options = task.settings.events;
     for (const auto& [former, name] : parsed.renamed_columns) {
         const auto only = with_column(table, former);
-        if (!may_have_column(table, former) ||
+        if (former == name || !may_have_column(table, former) ||
             !options.columns.captures(only, only.columns.front()))
             continue;
-        // With `exact`, the source numbers columns by their names in lower case.
-        const bool is_exact = options.format == cdc::event_format::exact;
-        if (is_exact ? base::equals_ignoring_case(former, name) : former == name) continue;
         auto text = "a statement renames column " + former;
         text += " of table " + table.name.text();
         text += " to " + name;
@@ -480,7 +477,7 @@ void ddl_follower::rename(const statement& parsed) {
             return each.second.name == name && task_.settings.captures(each.first);
         });
         if (const auto* table = task_.tables.find(name);
-            is_followed && table != nullptr && events_.may_keep_deleted_rows(*table))
+            table != nullptr && events_.may_keep_deleted_rows(*table))
             task_.note_doubt("table " + name.text() +
                              " was renamed, so its new copies lack the deleted rows that the "
                              "former ones have kept because of skipped.operations or smt");

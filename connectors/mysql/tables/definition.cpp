@@ -110,6 +110,18 @@ bool keeps_key_values(const column_definition& before, const column_definition& 
            (now.is_nullable || !before.is_nullable);
 }
 
+bool keeps_copied_values(const column_definition& before, const column_definition& now) {
+    using enum column_kind;
+    if (before.kind != now.kind) return false;
+    if (now.kind == decimal)
+        return now.scale >= before.scale && now.size - now.scale >= before.size - before.scale;
+    if (now.kind == datetime || now.kind == timestamp || now.kind == time)
+        return now.scale >= before.scale;
+    // Copies have labels as text, and bytes without a limit.
+    if (now.kind == enumeration || now.kind == set || now.kind == binary) return true;
+    return keeps_values(before, now);
+}
+
 definition_change compare_definitions(const table_state& table, const table_definition& next,
                                       const cdc::event_options& options) {
     const auto& before = *table.definition;

@@ -25,6 +25,8 @@ bool has_unlogged_columns(const table_state& table, const table_definition& next
 
 // Whether a column keeps all its values in a new type, and so keeps them distinct.
 bool keeps_key_values(const column_definition& before, const column_definition& now);
+// Whether a copy can convert the column to its new type without altering a value.
+bool keeps_copied_values(const column_definition& before, const column_definition& now);
 // Whether these columns of the table's definition have the same values in `next`.
 bool keeps_columns(const table_state& table, std::span<const std::uint16_t> columns,
                    const table_definition& next);

@@ -119,9 +119,11 @@ bool table_events::may_keep_deleted_rows(const table_state& table) {
     const auto& options = task_.settings.events;
     const auto steps = steps_.of_topic(
         topic_of({.schema = table.name.database, .table = table.name.table}, options));
+    // A step may drop a delete, or rewrite it as a row with a mark.
+    const auto kept = cdc::operation_bit('d') | cdc::operation_bit('w');
     return table.topic.has_records &&
-           (((table.topic.skipped | steps.skipped) & cdc::operation_bit('d')) != 0 ||
-            options.skipped.contains('d') || !table.topic.filter_steps.empty());
+           (((table.topic.skipped | steps.skipped) & kept) != 0 || options.skipped.contains('d') ||
+            !table.topic.filter_steps.empty());
 }
 
 // A copy converts its column for all rows, but no read brings back the deleted ones.
@@ -129,7 +131,9 @@ void table_events::check_kept_values(const table_state& table, const table_defin
     if (!may_keep_deleted_rows(table)) return;
     for (const auto& before : table.definition->columns) {
         const auto now = std::ranges::find(next.columns, before.name, &column_definition::name);
-        if (now == next.columns.end() || keeps_key_values(before, *now)) continue;
+        if (now == next.columns.end() || keeps_copied_values(before, *now)) continue;
+        const auto only = with_column(table, before.name);
+        if (!task_.settings.events.columns.captures(only, only.columns.front())) continue;
         task_.note_doubt("column " + before.name + " of table " + table.name.text() +
                          " has a new type, which may alter the deleted rows that copies keep "
                          "because of skipped.operations or smt");
