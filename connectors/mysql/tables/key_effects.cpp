@@ -5,6 +5,7 @@
 
 #include "base/text/ascii.hpp"
 #include "base/text/unicode_case.hpp"
+#include "base/text/utf8.hpp"
 #include "connectors/mysql/server/catalog.hpp"
 #include "connectors/mysql/tables/definition.hpp"
 

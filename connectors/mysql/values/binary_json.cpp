@@ -9,6 +9,7 @@
 #include "base/text/ascii.hpp"
 #include "base/text/base64.hpp"
 #include "base/text/numbers.hpp"
+#include "base/text/utf8.hpp"
 #include "connectors/mysql/values/packed.hpp"
 
 namespace weir::connectors::mysql {
