@@ -465,7 +465,7 @@ class evolution_planner : plan_draft {
 
     // A captured table's topic keeps the records of the former type.
     std::string rewrite_advice() const {
-        const std::string reset = "then reset the sink, which writes the values again";
+        std::string reset = "then reset the sink, which writes the values again";
         if (!in_.has_events) return reset;
         return "delete the table's topic, which loses its history; run `weir snapshot`, and " +
                reset;

@@ -37,11 +37,14 @@ TEST(create_text, reads_counters_defaults_indexes_and_foreign_keys) {
     ASSERT_EQ(read["foreign_keys"].items().size(), 1U);
     EXPECT_EQ(read["foreign_keys"].items()[0]["schema"].string(), "shop");
     EXPECT_EQ(read["foreign_keys"].items()[0]["on_delete"].string(), "SET NULL");
-    ASSERT_EQ(read["remarks"].items().size(), 4U);
+    ASSERT_EQ(read["remarks"].items().size(), 3U);
     EXPECT_TRUE(read["remarks"].items()[0].string().contains("time zone"));
-    EXPECT_EQ(read["remarks"].items()[2].string(),
-              "the source's unique index start covers only a prefix; in Postgres, create it on "
-              "(substr(c, 1, 10), a)");
+    ASSERT_EQ(read["prefix_indexes"].items().size(), 1U);
+    const auto& prefixed = read["prefix_indexes"].items()[0];
+    EXPECT_EQ(prefixed["name"].string(), "start");
+    EXPECT_TRUE(prefixed["is_unique"].is_true());
+    EXPECT_EQ(prefixed["columns"].dump(), R"(["c","a"])");
+    EXPECT_EQ(prefixed["lengths"].dump(), R"({"c":10})");
 }
 
 TEST(table_outline, names_the_columns_that_another_format_reshapes) {
