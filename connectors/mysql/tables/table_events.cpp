@@ -129,7 +129,11 @@ bool table_events::may_keep_deleted_rows(const table_state& table) {
 // A copy converts its column for all rows, but no read brings back the deleted ones.
 void table_events::check_kept_values(const table_state& table, const table_definition& next) {
     if (!may_keep_deleted_rows(table)) return;
-    for (const auto& before : table.definition->columns) {
+    const auto key = key_of(table);
+    for (std::size_t index = 0; index < table.definition->columns.size(); ++index) {
+        // A new type in the key needs a truncate event, which has its own report.
+        if (std::ranges::count(key, index) > 0) continue;
+        const auto& before = table.definition->columns[index];
         const auto now = std::ranges::find(next.columns, before.name, &column_definition::name);
         if (now == next.columns.end() || keeps_copied_values(before, *now)) continue;
         const auto only = with_column(table, before.name);
