@@ -76,8 +76,9 @@ struct topic_state {
     std::uint32_t skipped = 0;                   // the cdc::operation_bit of each that it lacks
     std::string filter_digest = {};              // of the snapshot.filter of the last read
     bool has_skipped_rows = false;               // a repair may have left out rows that it had
-    bool had_key = false;                        // a table of this name has had a key of its own
-    bool has_unfit_key = false;                  // the table has a key_problem()
+    // The table, or one that it has replaced, has had a primary or unique key.
+    bool had_key = false;
+    bool has_unfit_key = false;   // the table has a key_problem()
     std::string difference = {};  // why it differs from the table; continues "table NAME "
     bool has_extra_rows = false;  // only a truncate event removes the difference
 };

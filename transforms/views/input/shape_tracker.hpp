@@ -63,7 +63,8 @@ class shape_tracker {
     bool is_keyless = false;
 
   private:
-    // For equal timestamps: whether the record may be older than the one that set `shape`.
+    // Breaks a tie of timestamps. Returns true if the record may have been written before the
+    // record from which `shape` was learned.
     bool may_be_earlier(const input_record& record, const std::string& checksum) const;
     void learn_first(const input_record& record);
     result<void> check_key(const input_record& record) const;
