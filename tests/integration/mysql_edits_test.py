@@ -411,20 +411,21 @@ def a_record_key_that_becomes_unique_is_read_again(shop):
         shop.source("drop index code on t")
     shop.source("alter table t add unique code(code)")
     shop.equal("t")
-    shop.weir.stop()
-    shop.source("""drop index code on t; insert into t values (12, 1); delete from t where id = 12;
-        alter table t add constraint code unique (code)""")
-    shop.run()
-    shop.settle()
-    shop.equal("t")
+
+    def repairs_in_backlog(clause):
+        shop.settle()
+        shop.weir.stop()
+        shop.source(f"""drop index code on t; insert into t(id, code) values (12, 1);
+            delete from t where id = 12; alter table t {clause}""")
+        shop.run()
+        shop.settle()
+        # Until the sink applies the delete, its copy is right without a repair.
+        shop.until(lambda: shop.events("t")[-1]["op"] == "r", "a read follows the delete")
+        shop.expect("select id from shop.t", 10, 20)
+
+    repairs_in_backlog("add constraint code unique (code)")
     shop.apply("t", "alter table t add b int, add unique pair(code, b)")
-    shop.weir.stop()
-    shop.source("""drop index code on t; insert into t(id, code) values (12, 1);
-        delete from t where id = 12; alter table t """ + (
-            "add if not exists code int unique" if shop.server.is_mariadb else "drop b"))
-    shop.run()
-    shop.settle()
-    shop.expect("select id from shop.t", 10, 20)
+    repairs_in_backlog("add if not exists code int unique" if shop.server.is_mariadb else "drop b")
 
 
 @scenario
@@ -644,6 +645,21 @@ def the_rename_of_an_absent_column_is_no_leak(shop):
     shop.source("alter table items rename column if exists absent to s")
     shop.settle()
     assert not shop.source_problems()
+
+
+@scenario
+def a_truncate_that_removes_rows_kept_by_smt_is_a_problem(shop):
+    shop.source(ITEMS)
+    shop.capture = {"format": "debezium", "skipped.operations": "none", "on_gap": "resnapshot",
+                    "smt": [{"type": "ExtractNewRecordState",
+                             "delete.tombstone.handling.mode": "rewrite"}]}
+    shop.run()
+    shop.await_events("items", 3)
+    shop.source("delete from items where id = 1")
+    shop.await_events("items", 4)
+    assert not shop.source_problems()
+    shop.source("set binlog_format = statement; update items set n = 0")
+    shop.reports("shop.items had", "may have removed the deleted rows")
 
 
 main()

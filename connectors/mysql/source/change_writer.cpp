@@ -303,9 +303,8 @@ result<> change_writer::check_virtual_columns(bound_table& table, std::uint32_t 
     auto& reported = table.state->virtual_columns;
     std::vector<std::string> names;
     for (const auto& each : *generated) {
-        const auto only = with_column(*table.state, each.name);
         if (!each.is_stored && std::ranges::count(reported, each.name) == 0 &&
-            task.settings.events.columns.captures(only, only.columns.front()))
+            captures_column(task.settings.events.columns, *table.state, each.name))
             names.push_back(each.name);
     }
     if (names.empty()) return {};

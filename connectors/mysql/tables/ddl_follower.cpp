@@ -4,7 +4,6 @@
 #include <ranges>
 
 #include "base/text/ascii.hpp"
-#include "base/text/unicode_case.hpp"
 #include "base/text/utf8.hpp"
 #include "connectors/mysql/model/engine.hpp"
 #include "connectors/mysql/server/catalog.hpp"
@@ -63,30 +62,6 @@ bool leave_engine(const task_state& task, table_state& table, const std::string&
     const auto former = std::exchange(table.engine, next);
     // The catalog was ahead, and the table had another engine at its repair.
     return may_differ(task, former) || statement_place(task) < table.ignored_repair_end;
-}
-
-// Does not ask the catalog, which may be ahead of the stream.
-bool may_have_column(const table_state& table, const std::string& column) {
-    return !table.definition || table.ddl.has_unknown_columns || table.ddl.may_be_unlogged ||
-           base::contains_in_any_case(table.ddl.added_columns, column) ||
-           has_column(*table.definition, column);
-}
-
-// Copies treat a renamed column as dropped and added, and no read brings back deleted rows.
-void note_kept_rows(task_state& task, const table_state& table, const statement& parsed) {
-    const auto& options = task.settings.events;
-    for (const auto& [former, name] : parsed.renamed_columns) {
-        const auto only = with_column(table, former);
-        if (former == name || !may_have_column(table, former) ||
-            !options.columns.captures(only, only.columns.front()))
-            continue;
-        auto text = "a statement renames column " + former;
-        text += " of table " + table.name.text();
-        text += " to " + name;
-        task.note_doubt(text +
-                        "; once it applies, the deleted rows that copies may keep because of "
-                        "skipped.operations or smt have no value in the new column");
-    }
 }
 
 // The catalog may be ahead of a logged query, so the hidden columns of other tables count too.
@@ -404,7 +379,7 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
                 may_have_column(*captured, former))
                 note_clear_values(*captured, former, {next.database, next.table, now});
         }
-        if (events_.may_keep_deleted_rows(*captured)) note_kept_rows(task_, *captured, parsed);
+        events_.kept().check_column_renames(*captured, parsed);
     }
     // pt-online-schema-change creates its table without LIKE.
     if (const auto* known = task_.tables.find_known(name);
@@ -476,11 +451,7 @@ void ddl_follower::rename(const statement& parsed) {
         const bool is_followed = std::ranges::any_of(moved, [&](const auto& each) {
             return each.second.name == name && task_.settings.captures(each.first);
         });
-        if (const auto* table = task_.tables.find(name);
-            table != nullptr && events_.may_keep_deleted_rows(*table))
-            task_.note_doubt("table " + name.text() +
-                             " was renamed, so its new copies lack the deleted rows that the "
-                             "former ones have kept because of skipped.operations or smt");
+        if (const auto* table = task_.tables.find(name)) events_.kept().check_table_rename(*table);
         vacate(name, is_followed ? "dropped" : "renamed");
     }
     for (const auto& [name, former] : moved)

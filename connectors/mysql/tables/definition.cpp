@@ -6,6 +6,7 @@
 #include "base/json/value.hpp"
 #include "base/text/ascii.hpp"
 #include "base/text/lists.hpp"
+#include "base/text/unicode_case.hpp"
 #include "base/text/utf8.hpp"
 #include "connect/cdc/events/record_names.hpp"
 #include "connect/cdc/rules/hashing.hpp"
@@ -159,6 +160,12 @@ bool keeps_columns(const table_state& table, std::span<const std::uint16_t> colu
         return now != next.columns.end() && keeps_key_values(before, *now) &&
                table.numbers.contains(base::lower(before.name));
     });
+}
+
+bool may_have_column(const table_state& table, const std::string& column) {
+    return !table.definition || table.ddl.has_unknown_columns || table.ddl.may_be_unlogged ||
+           base::contains_in_any_case(table.ddl.added_columns, column) ||
+           has_column(*table.definition, column);
 }
 
 void forget_column(table_state& table, std::string_view name) {

@@ -34,6 +34,8 @@ bool keeps_columns(const table_state& table, std::span<const std::uint16_t> colu
 // A column keeps its number while it keeps its name. No number is used twice.
 void number_columns(table_state& table, const table_definition& next);
 void forget_column(table_state& table, std::string_view name);
+// Does not ask the catalog, which may be ahead of the stream.
+bool may_have_column(const table_state& table, const std::string& column);
 
 // Digests of what the options do to the table's rows, and to its keys.
 std::pair<std::string, std::string> option_digests(const cdc::relation& table,

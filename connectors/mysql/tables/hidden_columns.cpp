@@ -41,6 +41,13 @@ std::string key_column_text(const cdc::relation& table, const cdc::column& colum
     return "the key column " + table.schema + "." + table.table + "." + column.name;
 }
 
+cdc::relation with_column(const table_state& table, const std::string& column) {
+    cdc::relation out = {.schema = table.name.database, .table = table.name.table};
+    out.columns.push_back({column});
+    add_aliases(table, out);
+    return out;
+}
+
 }  // namespace
 
 void note_renamed_columns(table_state& table,
@@ -220,11 +227,10 @@ void add_aliases(const table_state& table, cdc::relation& into) {
     }
 }
 
-cdc::relation with_column(const table_state& table, const std::string& column) {
-    cdc::relation out = {.schema = table.name.database, .table = table.name.table};
-    out.columns.push_back({column});
-    add_aliases(table, out);
-    return out;
+bool captures_column(const cdc::column_rules& rules, const table_state& table,
+                     const std::string& column) {
+    const auto only = with_column(table, column);
+    return rules.captures(only, only.columns.front());
 }
 
 std::uint32_t shown_of(const cdc::column_rules& rules, const table_state& table,

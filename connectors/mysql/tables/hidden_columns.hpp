@@ -46,9 +46,9 @@ bool hides_columns(const cdc::column_rules& rules, const std::map<table_name, ta
 void note_hidden_columns(table_state& table, const cdc::column_rules& rules);
 void add_aliases(const table_state& table, cdc::relation& into);
 
-// The table with only a column of this name, and its aliases.
-cdc::relation with_column(const table_state& table, const std::string& column);
-// shown_characters() of that column.
+// These two apply the rules to a column by its name and its aliases.
+bool captures_column(const cdc::column_rules& rules, const table_state& table,
+                     const std::string& column);
 std::uint32_t shown_of(const cdc::column_rules& rules, const table_state& table,
                        const std::string& column);
 // Whether `table`, whose columns are `now`, has only columns of `former` and shows a hidden one.

@@ -71,8 +71,10 @@ void table_events::adopt(table_state& table, const table_definition& definition,
                                   !keeps_columns(table, key_of(table), definition);
     const auto former_key = table.topic.key_digest;
     const auto tolerated = std::max(table.unexplained_changes, unexplained_changes_max);
-    if (table.definition) check_kept_values(table, definition);
-    if (table.definition) follow_change(table, definition);
+    if (table.definition) {
+        kept_rows_.check_types(table, key_of(table), definition);
+        follow_change(table, definition);
+    }
     if (const auto guesses = inherit_rules(table, definition); !guesses.empty())
         note_difference(table,
                         "has lost a hidden column without a statement in the binlog, so its rule "
@@ -113,35 +115,6 @@ void table_events::adopt(table_state& table, const table_definition& definition,
     const auto json = definition_json(table, schema, options);
     if (json != table.written_definition || begins_snapshot)
         write_definition(table, json, begins_snapshot);
-}
-
-bool table_events::may_keep_deleted_rows(const table_state& table) {
-    const auto& options = task_.settings.events;
-    const auto steps = steps_.of_topic(
-        topic_of({.schema = table.name.database, .table = table.name.table}, options));
-    // A step may drop a delete, or rewrite it as a row with a mark.
-    const auto kept = cdc::operation_bit('d') | cdc::operation_bit('w');
-    return table.topic.has_records &&
-           (((table.topic.skipped | steps.skipped) & kept) != 0 || options.skipped.contains('d') ||
-            !table.topic.filter_steps.empty());
-}
-
-// A copy converts its column for all rows, but no read brings back the deleted ones.
-void table_events::check_kept_values(const table_state& table, const table_definition& next) {
-    if (!may_keep_deleted_rows(table)) return;
-    const auto key = key_of(table);
-    for (std::size_t index = 0; index < table.definition->columns.size(); ++index) {
-        // A new type in the key needs a truncate event, which has its own report.
-        if (std::ranges::count(key, index) > 0) continue;
-        const auto& before = table.definition->columns[index];
-        const auto now = std::ranges::find(next.columns, before.name, &column_definition::name);
-        if (now == next.columns.end() || keeps_copied_values(before, *now)) continue;
-        const auto only = with_column(table, before.name);
-        if (!task_.settings.events.columns.captures(only, only.columns.front())) continue;
-        task_.note_doubt("column " + before.name + " of table " + table.name.text() +
-                         " has a new type, which may alter the deleted rows that copies keep "
-                         "because of skipped.operations or smt");
-    }
 }
 
 void table_events::check_fields(table_state& table, const cdc::relation& relation) {
@@ -290,12 +263,7 @@ void table_events::truncate(table_state& table) {
     if (table.topic.has_records) {
         task_.writer->truncate(describe(table), task_.place());
         if (!check_truncate(table)) return;
-        const bool starts_over =
-            task_.stored.replaces_rows || task_.settings.snapshot.mode == snapshot_mode::always;
-        if (task_.settings.events.skipped.contains('d') && !starts_over)
-            task_.note_doubt("table " + table.name.text() +
-                             " had to be read again after a truncate event, which may have removed "
-                             "the deleted rows that copies kept because of skipped.operations");
+        kept_rows_.check_truncate(table);
     }
     table.topic.skipped = 0;
     table.topic.was_truncated |= table.topic.has_records;

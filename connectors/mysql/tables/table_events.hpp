@@ -6,6 +6,7 @@
 #include "connectors/mysql/binlog/statement.hpp"
 #include "connectors/mysql/model/row_flaws.hpp"
 #include "connectors/mysql/source/task_state.hpp"
+#include "connectors/mysql/tables/kept_rows.hpp"
 #include "connectors/mysql/tables/read_history.hpp"
 
 namespace weir::connectors::mysql {
@@ -13,7 +14,10 @@ namespace weir::connectors::mysql {
 class table_events {
   public:
     table_events(task_state& task, read_history& history)
-        : task_(task), history_(history), steps_(task.settings.row_form, task.settings.events) {}
+        : task_(task),
+          history_(history),
+          steps_(task.settings.row_form, task.settings.events),
+          kept_rows_(task, steps_) {}
 
     // Makes it the table's definition. It may queue a read, which ends a running one.
     void adopt(table_state& table, const table_definition& definition,
@@ -34,9 +38,7 @@ class table_events {
     cdc::relation describe(const table_state& table);
     // The columns of its record key. The table has a definition.
     std::vector<std::uint16_t> key_of(const table_state& table);
-
-    // Whether copies may keep deleted rows, because skipped.operations or smt drops deletes.
-    bool may_keep_deleted_rows(const table_state& table);
+    const kept_rows& kept() const { return kept_rows_; }
 
     // Reports a table that a query may have filled with hidden values. `cause` continues its name.
     void note_unknown_origin(const table_state& table, std::string_view cause);
@@ -75,7 +77,6 @@ class table_events {
     // Stores where its records go, and through which steps. Returns whether the destination may
     // lack deletes: it is a former one, or a step that may have dropped them is gone.
     bool note_route(table_state& table, const cdc::relation& relation) const;
-    void check_kept_values(const table_state& table, const table_definition& next);
     void check_fields(table_state& table, const cdc::relation& relation);
     void note_left_topic(const table_state& table);
     void follow_left_topic(table_state& table);
@@ -90,6 +91,7 @@ class table_events {
     task_state& task_;
     read_history& history_;
     cdc::key_steps steps_;
+    kept_rows kept_rows_;
     std::multimap<std::string, table_name> left_topics_;  // with rows of absent tables
     std::uint64_t last_version_ = 0;
 };
