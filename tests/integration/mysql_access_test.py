@@ -372,4 +372,20 @@ def a_change_shows_that_several_binlog_filters_work(shop):
         shop.run()
 
 
+@scenario
+def a_misspelled_table_is_a_problem_until_it_exists(shop):
+    shop.source(ITEMS)
+    shop.capture = {"tables": ["items", "marks", "shop.odrers", "shop.later_*"]}
+    shop.start_copy("items")
+    shop.reports("shop.odrers matches no table")
+    assert "later" not in shop.source_problems()
+    shop.source("create table odrers(id int primary key)")
+    shop.until(lambda: not shop.source_problems(), "the problem has ended")
+    shop.source("drop table odrers")
+    shop.settle()
+    shop.restart()
+    shop.settle()
+    assert not shop.source_problems()
+
+
 main()

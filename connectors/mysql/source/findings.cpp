@@ -151,6 +151,7 @@ void check_pattern(session& server, const cdc::table_filter::entry& entry,
                                 (is_denied ? ". " + remedy : ""),
                         .option = "tables",
                         .hides_tables = is_denied});
+        if (names_table && !entry.of_schema) into.back().missing_table = entry.pattern;
     }
 }
 

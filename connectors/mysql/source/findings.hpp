@@ -21,6 +21,7 @@ struct finding {
     bool loses_changes = false;                // the binlog lacks those that are made meanwhile
     bool hides_tables = false;                 // the catalog or binlog may lack captured tables
     std::optional<table_name> unfit_key = {};  // the text is this table's key_problem()
+    std::optional<cdc::name_pattern> missing_table = {};  // it names one table, which is not there
 };
 
 // These are pure.

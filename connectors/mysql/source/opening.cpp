@@ -253,7 +253,9 @@ void opening::note_grants(std::span<const finding> found) {
     for (const auto& each : captured_)
         task_.listed_tables.insert(each.name);
     task_.grant_problem.clear();
+    task_.missing_tables.clear();
     for (const auto& each : found) {
+        if (each.missing_table) task_.missing_tables.emplace(each.text, *each.missing_table);
         if (each.hides_tables && each.is != severity::warning) task_.grant_problem = each.text;
     }
 }

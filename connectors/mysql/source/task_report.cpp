@@ -40,6 +40,14 @@ bool reads_rows(const pending_read& read) {
     return read.kind != read_kind::definition && read.kind != read_kind::paused;
 }
 
+// A table that was dropped since counts too, because its name was no mistake.
+bool has_captured(const table_book& tables, const cdc::name_pattern& name) {
+    return std::ranges::any_of(tables.all(), [&](const auto& each) {
+        const std::string_view parts[] = {each.first.database, each.first.table};
+        return each.second.id != 0 && name.matches(parts);
+    });
+}
+
 }  // namespace
 
 void task_report::update_topics() {
@@ -153,6 +161,10 @@ void task_report::set_problem() {
     if (!topic_problem_.empty()) add(topic_problem_);
     for (const auto& [text, rule] : task_.rule_problems)
         add(text);
+    for (const auto& [text, name] : task_.missing_tables) {
+        if (!has_captured(task_.tables, name))
+            add(text + "; correct the name, remove it, or create the table");
+    }
     for (const auto& [name, text] : task_.key_problems)
         add(text);
     const bool is_exact = task_.settings.events.format == cdc::event_format::exact;
