@@ -111,6 +111,19 @@ def cutover_names_what_postgres_does_differently(shop):
 
 
 @full_scenario
+def cutover_names_columns_that_the_copy_treats_differently(shop):
+    exact = "utf8mb4_nopad_bin" if shop.server.is_mariadb else "utf8mb4_0900_bin"
+    shop.source(f"""create table t(id int primary key, n int unsigned, z int(4) zerofill,
+        padded varchar(9) collate utf8mb4_bin, caseless text collate utf8mb4_general_ci,
+        exact varchar(9) collate {exact}, bytes varbinary(9))""")
+    shop.start_copy("t")
+    text = verb(shop, "cutover", 0)
+    for each in ("accents, when it compares caseless;", "spaces when it compares padded, caseless;",
+                 "rejects negative numbers in n, z;"):
+        assert each in text, (each, text)
+
+
+@full_scenario
 def cutover_lists_constraints_that_only_the_copy_has(shop):
     shop.source("""create table p(id int primary key, code int unique);
         create table t(id int primary key, u int not null, f int, unique key k(u), key (f),

@@ -84,6 +84,39 @@ table_definition without_rounded_defaults(session& server, const table_name& nam
     return table;
 }
 
+// How the source treats a column, although its copy does not.
+struct column_trait {
+    std::string_view condition;  // on information_schema.COLUMNS
+    std::string_view behaviour;
+};
+
+// MySQL's collations of Unicode 9.0.0 do not pad, although their names do not say so.
+constexpr column_trait column_traits[] = {
+    {"RIGHT(COLLATION_NAME, 3) = '_ci'", "ignores case, and perhaps accents, when it compares"},
+    {"COLLATION_NAME NOT REGEXP '_0900_|nopad'", "ignores trailing spaces when it compares"},
+    {"COLUMN_TYPE REGEXP ' unsigned( zerofill)?$'", "rejects negative numbers in"},
+};
+
+result<> list_column_traits(session& server, const table_name& name, base::json::value& into) {
+    const auto rows = server.query(
+        "SELECT " +
+        base::join(column_traits, ", ", [](const auto& each) { return each.condition; }) +
+        ", COLUMN_NAME FROM information_schema.COLUMNS WHERE TABLE_SCHEMA = " +
+        quoted_text(name.database) + " AND TABLE_NAME = " + quoted_text(name.table) +
+        " ORDER BY ORDINAL_POSITION");
+    if (!rows) return pass(rows);
+    for (std::size_t index = 0; index < std::size(column_traits); ++index) {
+        std::vector<std::string> columns;
+        for (const auto& row : *rows) {
+            if (row[index] == "1") columns.push_back(row.back());
+        }
+        if (columns.empty()) continue;
+        into.push_back("the source " + std::string(column_traits[index].behaviour) + " " +
+                       base::join(columns, ", ") + "; by default, Postgres does not");
+    }
+    return {};
+}
+
 }  // namespace
 
 result<> check_primary(session& server) {
@@ -106,16 +139,8 @@ result<base::json::value> survey_table(session& server, const table_name& name,
     if (text->empty()) return fail("the server does not show the table " + name.text());
     auto out = read_create_text(token_reader(text->front()[1], 0, name.database),
                                 without_rounded_defaults(server, name, table));
-    const auto caseless =
-        server.query("SELECT COLUMN_NAME FROM information_schema.COLUMNS WHERE TABLE_SCHEMA = " +
-                     quoted_text(name.database) + " AND TABLE_NAME = " + quoted_text(name.table) +
-                     " AND RIGHT(COLLATION_NAME, 3) = '_ci' ORDER BY ORDINAL_POSITION");
-    if (!caseless) return pass(caseless);
-    if (caseless->empty()) return out;
     auto remarks = out["remarks"];
-    remarks.push_back("the source ignores case when it compares " +
-                      base::join(*caseless, ", ", [](const auto& row) { return row[0]; }) +
-                      "; by default, Postgres does not");
+    if (auto listed = list_column_traits(server, name, remarks); !listed) return pass(listed);
     out.set("remarks", std::move(remarks));
     return out;
 }
