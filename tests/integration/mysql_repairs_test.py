@@ -10,7 +10,7 @@ from mysql_server import execute
 from pipeline_process import weir
 from postgres_capture import component
 from sync_edits import problem, reset
-from sync_pair import EVOLVING, scenario
+from sync_pair import EVOLVING, full_scenario, scenario
 
 
 @scenario
@@ -663,6 +663,34 @@ def a_partition_that_is_rebuilt_between_two_chunks_is_read(shop):
         shop.source("select release_lock('gate')")
         rebuilt.result()
     shop.equal("many")
+
+
+@full_scenario
+def another_spelling_of_a_column_with_kept_rows_is_a_problem(shop):
+    shop.source("""create table t(id int primary key, price decimal(8, 3), цена int, n int, a int);
+        insert into t values (1, 1.234, 11, 7, 8)""")
+    shop.capture = {"skipped.operations": "d"}
+    shop.start_copy("t")
+    shop.source("delete from t; alter table t modify N int; insert into t(id) values (2)")
+    shop.expect('select "N" from shop.t', 7, None)
+    assert not shop.source_problems()
+    shop.source("alter table t modify PRICE decimal(8, 1)")
+    shop.reports("column price of table shop.t has a new type")
+    shop.source("alter table t modify Цена int")
+    shop.reports("renames column цена of table shop.t to Цена")
+    shop.source("""set sql_log_bin = 0; alter table t rename column a to b; set sql_log_bin = 1;
+        insert into t(id) values (3)""")
+    shop.reports("renames column a of table shop.t to another name")
+
+
+@full_scenario
+def modify_renames_a_kept_column_in_debeziums_format(shop):
+    shop.source(ITEMS)
+    shop.capture = {"skipped.operations": "d", "format": "debezium"}
+    shop.run()
+    shop.await_events("items", 3)
+    shop.source("delete from items where id = 1; alter table items modify N int")
+    shop.reports("renames column n of table shop.items to N")
 
 
 main()

@@ -2,12 +2,27 @@
 
 #include <algorithm>
 
+#include "base/text/ascii.hpp"
+#include "base/text/unicode_case.hpp"
 #include "connect/cdc/events/record_names.hpp"
 #include "connect/cdc/events/table_activity.hpp"
 #include "connectors/mysql/tables/definition.hpp"
 #include "connectors/mysql/tables/hidden_columns.hpp"
 
 namespace weir::connectors::mysql {
+namespace {
+
+// The column is gone and another is new, and the binlog has no statement for either.
+bool may_be_renamed_unseen(const table_state& table, const std::string& column,
+                           const table_definition& next) {
+    if (table.ddl.has_unknown_columns || !table.numbers.contains(base::lower(column))) return false;
+    return std::ranges::any_of(next.columns, [&](const auto& each) {
+        return !has_column(*table.definition, each.name) &&
+               !base::contains_in_any_case(table.ddl.added_columns, each.name);
+    });
+}
+
+}  // namespace
 
 bool kept_rows::may_exist(const table_state& table) const {
     const auto& options = task_.settings.events;
@@ -20,45 +35,57 @@ bool kept_rows::may_exist(const table_state& table) const {
             !table.topic.filter_steps.empty());
 }
 
-// A copy converts its column for all rows.
-void kept_rows::check_types(const table_state& table, std::span<const std::uint16_t> key,
-                            const table_definition& next) const {
-    if (!table.definition || !may_exist(table)) return;
+void kept_rows::check_definition(const table_state& table, std::span<const std::uint16_t> key,
+                                 const table_definition& next) const {
+    if (!may_exist(table)) return;
     for (std::size_t index = 0; index < table.definition->columns.size(); ++index) {
-        // A new type in the key needs a truncate event, which has its own report.
+        // A change of the key needs a truncate event, which has its own report.
         if (std::ranges::count(key, index) > 0) continue;
         const auto& before = table.definition->columns[index];
-        const auto now = std::ranges::find(next.columns, before.name, &column_definition::name);
-        if (now == next.columns.end() || keeps_copied_values(before, *now) ||
-            !captures_column(task_.settings.events.columns, table, before.name))
+        if (!captures_column(task_.settings.events.columns, table, before.name)) continue;
+        const auto now = std::ranges::find_if(next.columns, [&](const auto& each) {
+            return base::equals_in_any_case(each.name, before.name);
+        });
+        if (now == next.columns.end()) {
+            if (may_be_renamed_unseen(table, before.name, next))
+                note_rename(table, before.name, "another name");
             continue;
-        task_.note_doubt("column " + before.name + " of table " + table.name.text() +
-                         " has a new type, which may alter the deleted rows that copies keep "
-                         "because of skipped.operations or smt");
+        }
+        // MODIFY gives a column the statement's spelling. With `exact`, it keeps its number.
+        const bool is_followed = task_.settings.events.format == cdc::event_format::exact &&
+                                 base::equals_ignoring_case(before.name, now->name);
+        if (before.name != now->name && !is_followed) note_rename(table, before.name, now->name);
+        // A copy converts its column for all rows.
+        if (!keeps_copied_values(before, *now))
+            task_.note_doubt("column " + before.name + " of table " + table.name.text() +
+                             " has a new type, which may alter the deleted rows that copies keep "
+                             "because of skipped.operations or smt");
+    }
+}
+
+void kept_rows::check_column_renames(const table_state& table, const statement& parsed) const {
+    if (!may_exist(table)) return;
+    for (const auto& [former, name] : parsed.renamed_columns) {
+        if (former != name && may_have_column(table, former) &&
+            captures_column(task_.settings.events.columns, table, former))
+            note_rename(table, former, name);
     }
 }
 
 // Copies treat a renamed column as dropped and added.
-void kept_rows::check_column_renames(const table_state& table, const statement& parsed) const {
-    if (!may_exist(table)) return;
-    for (const auto& [former, name] : parsed.renamed_columns) {
-        if (former == name || !may_have_column(table, former) ||
-            !captures_column(task_.settings.events.columns, table, former))
-            continue;
-        auto text = "a statement renames column " + former;
-        text += " of table " + table.name.text();
-        text += " to " + name;
-        task_.note_doubt(text +
-                         "; once it applies, the deleted rows that copies may keep because of "
-                         "skipped.operations or smt have no value in the new column");
-    }
+void kept_rows::note_rename(const table_state& table, const std::string& former,
+                            const std::string& name) const {
+    task_.note_doubt("a statement renames column " + former + " of table " + table.name.text() +
+                     " to " + name +
+                     "; once it applies, the deleted rows that copies may keep because of "
+                     "skipped.operations or smt have no value in the new column");
 }
 
 void kept_rows::check_table_rename(const table_state& table) const {
     if (!may_exist(table)) return;
     task_.note_doubt("table " + table.name.text() +
-                     " was renamed, so its new copies lack the deleted rows that the former ones "
-                     "have kept because of skipped.operations or smt");
+                     " was renamed, so a copy under its new name lacks the deleted rows that the "
+                     "former copy has kept because of skipped.operations or smt");
 }
 
 void kept_rows::check_truncate(const table_state& table) const {

@@ -13,14 +13,16 @@ class kept_rows {
     kept_rows(task_state& task, const cdc::key_steps& steps) : task_(task), steps_(steps) {}
 
     // Each is called before the table's state reflects the change.
-    void check_types(const table_state& table, std::span<const std::uint16_t> key,
-                     const table_definition& next) const;
+    void check_definition(const table_state& table, std::span<const std::uint16_t> key,
+                          const table_definition& next) const;
     void check_column_renames(const table_state& table, const statement& parsed) const;
     void check_table_rename(const table_state& table) const;
     void check_truncate(const table_state& table) const;
 
   private:
     bool may_exist(const table_state& table) const;
+    void note_rename(const table_state& table, const std::string& former,
+                     const std::string& name) const;
 
     task_state& task_;
     const cdc::key_steps& steps_;

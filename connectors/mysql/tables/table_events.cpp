@@ -72,7 +72,7 @@ void table_events::adopt(table_state& table, const table_definition& definition,
     const auto former_key = table.topic.key_digest;
     const auto tolerated = std::max(table.unexplained_changes, unexplained_changes_max);
     if (table.definition) {
-        kept_rows_.check_types(table, key_of(table), definition);
+        kept_rows_.check_definition(table, key_of(table), definition);
         follow_change(table, definition);
     }
     if (const auto guesses = inherit_rules(table, definition); !guesses.empty())
