@@ -3,7 +3,7 @@ behind steps and views. Method: short scenarios (sync_pair.py) that edit a runni
 import re
 
 from postgres_capture import component
-from sync_edits import PLAIN, problem, reset
+from sync_edits import PLAIN, problem, reset, snapshot
 from sync_pair import EVOLVING, full_scenario, main
 
 UPSERT = EVOLVING | {"table": "items", "insert.mode": "upsert", "primary.key.mode": "record_key"}
@@ -294,6 +294,24 @@ def a_step_of_the_sink_masks_it(sync):
     sync.source("insert into items values (2, 'clear')")
     sync.expect("select a from items", "*", "*")
     sync.expect("select definition->>'hidden_columns' from weir.notes where topic > ''", None)
+
+
+@full_scenario
+def a_later_mask_misses_the_rows_that_the_sink_keeps(sync):
+    archive = EVOLVING | {"delete.enabled": False}
+    start(sync, archive)
+    sync.source("delete from items; insert into items values (2, 'clear', 'b')")
+    sync.expect("select id from items", 1, 2)
+    edit(sync, archive, {"columns.mask": ["public.items.a"]})
+    sync.expect("select a from items", "clear", "****")
+    problem(sync, "copy", "column a .* may keep their clear values")
+    with sync.client() as client:
+        assert client.delete_topics(["shop.public.items"]) == {"shop.public.items": 0}
+    snapshot(sync, "shop")
+    reset(sync, "copy")
+    sync.source("insert into items values (3, 'clear', 'b')")
+    sync.expect("select id, a from items", (2, "****"), (3, "****"))
+    has_no_problem(sync)
 
 
 if __name__ == "__main__":

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/text/lists.hpp"
+#include "connectors/postgres/sink/kept_rows.hpp"
 #include "connectors/postgres/sink/table_set.hpp"
 
 namespace weir::connectors::postgres {
@@ -81,9 +82,8 @@ void hidden_columns::note_definition(table_set& tables, table_feed& feed,
         for (const auto& each : copy->outline->columns) {
             const auto* later = same_column(each, now);
             const bool is_masked = later != nullptr && later->is_hidden && !each.is_hidden;
-            // A back-fill masks the values of the column itself.
             if (is_masked && copy == &feed)
-                hide_former_names(*copy->noted, later->name);
+                note_mask(feed, later->name);
             else if (is_masked || std::ranges::count(now.omitted, each.number) > 0)
                 hide(*copy->noted, each.name, true);
         }
@@ -133,6 +133,21 @@ void hidden_columns::skip(noted_table& table, const std::string& name) {
     if (!table.note.skipped_columns.insert(name).second) return;
     notes_.note_change(table);
     if (table.note.is_written) hide(table, name, false);
+}
+
+// A back-fill masks the values of the column itself, but only in the rows that the source has.
+void hidden_columns::note_mask(table_feed& feed, const std::string& name) {
+    auto& table = *feed.noted;
+    hide_former_names(table, name);
+    const auto& topic = table.stored.topic;
+    if (!table.note.is_written || !may_keep_rows(options_, table.note) ||
+        !options_.writes(topic, name))
+        return;
+    notes_.note_difference(table, "column " + name + " of table " + table.stored.target.text() +
+                                      " is now hidden, but rows that its source lacks may keep "
+                                      "their clear values; to remove those rows, save the "
+                                      "ones that you need, delete the topic " +
+                                      topic + ", run `weir snapshot` for its table, ");
 }
 
 void hidden_columns::hide(noted_table& table, const std::string& name, bool is_of_source) {

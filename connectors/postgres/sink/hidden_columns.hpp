@@ -35,6 +35,7 @@ class hidden_columns {
     void note_columns(noted_table& table, const std::string& topic,
                       std::span<const std::string_view> names);
     void follow_column(noted_table& table, const std::string& name);
+    void note_mask(table_feed& feed, const std::string& name);
     void hide_former_names(noted_table& table, const std::string& name);
 
     table_notes& notes_;

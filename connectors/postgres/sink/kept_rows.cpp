@@ -73,6 +73,11 @@ void note_erased_values(table_set& tables, table_feed& feed, const outline_chang
 
 }  // namespace
 
+bool may_keep_rows(const sink_options& options, const table_note& note) {
+    return !options.deletes || options.keeps_history() || note.has_skipped_truncate ||
+           note.has_skipped_reload;
+}
+
 bool keep_columns(table_set& tables, table_feed& feed, const outline_change& change) {
     const auto& options = tables.options();
     if (!change.now.is_exact || !feed.table->writer) return false;
@@ -81,8 +86,7 @@ bool keep_columns(table_set& tables, table_feed& feed, const outline_change& cha
     const auto is_settled = [&](const std::string& name) {
         return !table.index_of(name) || change.now.find(name) != nullptr;
     };
-    const bool keeps_rows = !options.deletes || options.keeps_history() ||
-                            note.has_skipped_truncate || note.has_skipped_reload;
+    const bool keeps_rows = may_keep_rows(options, note);
     // A replay reports nothing, because a reset could otherwise never end this problem.
     if (keeps_rows && !feed.is_replaying) note_erased_values(tables, feed, change);
     if (std::erase_if(note.kept_columns, is_settled) > 0) tables.notes().note_change(*feed.noted);
