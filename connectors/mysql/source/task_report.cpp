@@ -163,7 +163,9 @@ void task_report::set_problem() {
         add(text);
     for (const auto& [text, name] : task_.missing_tables) {
         if (!has_captured(task_.tables, name))
-            add(text + "; correct the name, remove it, or create the table");
+            add(text +
+                "; correct or remove that entry of `tables`, unless the table is yet to be "
+                "created");
     }
     for (const auto& [name, text] : task_.key_problems)
         add(text);

@@ -93,6 +93,7 @@ struct column_trait {
 // MySQL's collations of Unicode 9.0.0 do not pad, although their names do not say so.
 constexpr column_trait column_traits[] = {
     {"RIGHT(COLLATION_NAME, 3) = '_ci'", "ignores case, and perhaps accents, when it compares"},
+    {"RIGHT(COLLATION_NAME, 6) = '_ai_cs'", "ignores accents when it compares"},
     {"COLLATION_NAME NOT REGEXP '_0900_|nopad'", "ignores trailing spaces when it compares"},
     {"COLUMN_TYPE REGEXP ' unsigned( zerofill)?$'", "rejects negative numbers in"},
 };
