@@ -538,4 +538,20 @@ def the_search_for_a_crash_survives_a_large_event(shop):
     shop.equal("m")
 
 
+@full_scenario
+def a_column_renamed_in_an_accepted_gap_is_read_again(shop):
+    server = shop.use_own_server()
+    shop.source(ITEMS + "create table other(id int primary key); insert into other values (1)")
+    shop.start_copy("items", "other")
+    shop.settle()
+    shop.weir.stop()
+    shop.source("alter table items rename column n to m")
+    server.purge_binlogs()
+    shop.capture = {"on_gap": "accept"}
+    shop.run()
+    shop.equal("items")
+    shop.settle()
+    assert shop.ids("other") == [1]
+
+
 main()

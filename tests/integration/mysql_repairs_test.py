@@ -680,7 +680,7 @@ def another_spelling_of_a_column_with_kept_rows_is_a_problem(shop):
     shop.reports("renames column цена of table shop.t to Цена")
     shop.source("""set sql_log_bin = 0; alter table t rename column a to b; set sql_log_bin = 1;
         insert into t(id) values (3)""")
-    shop.reports("renames column a of table shop.t to another name")
+    shop.reports("column a of table shop.t is gone without a statement")
 
 
 @full_scenario

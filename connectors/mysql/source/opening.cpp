@@ -354,6 +354,7 @@ result<> opening::pass_gap(gap_extent extent, const std::string& reason) {
     has_skipped_binlog_ = true;
     for (auto& [name, table] : task_.tables.all()) {
         table.note_unknown_change();
+        table.ddl.may_be_unlogged = true;
         table.relation.reset();
         task_.tables.note_change(table);
     }
@@ -431,6 +432,7 @@ void opening::survey() {
             events_.truncate(table);
         if (table.is_present && (starts_over_ || !settings.captures(name)))
             events_.remove(table, "");
+        if (is_gap && table.is_present) task_.tables.add_read(table, {read_kind::definition});
         if (is_gap || has_other_server_ || stored.server.empty()) follow_jump(table);
         if (table.is_present) follow_earlier_start(table);
     }

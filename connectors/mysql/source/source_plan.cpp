@@ -4,6 +4,7 @@
 #include "base/text/lists.hpp"
 #include "connectors/mysql/source/resume.hpp"
 #include "connectors/mysql/source/source.hpp"
+#include "connectors/mysql/tables/hidden_columns.hpp"
 
 namespace weir::connectors::mysql {
 namespace {
@@ -49,6 +50,19 @@ bool refuses_reset(const sdk::change& change, const task_state& task) {
                   "no snapshot would replace the changes that a reset skips in ",
                   "set snapshot.mode = \"initial\", and remove snapshot.include.collection.list");
     return !unread.empty();
+}
+
+void report_clear_values(const sdk::change& change, const task_state& task) {
+    for (const auto& [name, table] : task.tables.all()) {
+        if (!table.is_present || !table.topic.has_records || !task.settings.captures(name))
+            continue;
+        const auto columns = newly_hidden_columns(task.settings.events.columns, table);
+        if (columns.empty()) continue;
+        change.report(WEIR_EFFECT_LEFTOVER,
+                      "clear values of " + base::join(columns, ", ") + " stay in the topic of " +
+                          name.text() + ", and in what was made from it",
+                      "afterwards delete that topic, and reset the source and the topic's readers");
+    }
 }
 
 void report_tables(const sdk::change& change, const table_book& before, const table_book& after) {
@@ -109,6 +123,7 @@ sdk::outcome mysql_source::plan(const sdk::host&, const sdk::change& change) {
             position.reached ? judge_resume(position, task.facts) : resume_verdict();
         !verdict.reason.empty())
         change.report(WEIR_EFFECT_LOSS, "changes are skipped: " + verdict.reason);
+    report_clear_values(change, task);
     forecast.survey();
     report_tables(change, table_book(std::move(stored->tables)), task.tables);
     return sdk::ok();

@@ -239,6 +239,19 @@ std::uint32_t shown_of(const cdc::column_rules& rules, const table_state& table,
     return shown_characters(rules, only, only.columns.front());
 }
 
+std::vector<std::string> newly_hidden_columns(const cdc::column_rules& rules,
+                                              const table_state& table) {
+    std::vector<std::string> out;
+    if (!table.definition) return out;
+    const auto& hidden = table.rules.hidden_columns;
+    for (const auto& each : table.definition->columns) {
+        const auto found = hidden.find(each.name);
+        const auto before = found == hidden.end() ? all_characters : found->second;
+        if (shown_of(rules, table, each.name) < before) out.push_back(each.name);
+    }
+    return out;
+}
+
 bool may_have_replaced(const table_state& former, const table_state& table,
                        const table_definition& now, const cdc::column_rules& rules) {
     if (&former == &table) return false;

@@ -12,14 +12,10 @@
 namespace weir::connectors::mysql {
 namespace {
 
-// The column is gone and another is new, and the binlog has no statement for either.
-bool may_be_renamed_unseen(const table_state& table, const std::string& column,
-                           const table_definition& next) {
-    if (table.ddl.has_unknown_columns || !table.numbers.contains(base::lower(column))) return false;
-    return std::ranges::any_of(next.columns, [&](const auto& each) {
-        return !has_column(*table.definition, each.name) &&
-               !base::contains_in_any_case(table.ddl.added_columns, each.name);
-    });
+// For a column that is gone. The statements of a shadow table are followed separately.
+bool may_be_renamed_unseen(const table_state& table, const std::string& column) {
+    return table.numbers.contains(base::lower(column)) &&
+           (table.ddl.may_be_unlogged || !table.ddl.has_unknown_columns);
 }
 
 }  // namespace
@@ -47,8 +43,11 @@ void kept_rows::check_definition(const table_state& table, std::span<const std::
             return base::equals_in_any_case(each.name, before.name);
         });
         if (now == next.columns.end()) {
-            if (may_be_renamed_unseen(table, before.name, next))
-                note_rename(table, before.name, "another name");
+            if (may_be_renamed_unseen(table, before.name))
+                task_.note_doubt(
+                    "column " + before.name + " of table " + table.name.text() +
+                    " is gone without a statement; if it was renamed, the deleted rows "
+                    "that copies keep because of skipped.operations or smt lack its values");
             continue;
         }
         // MODIFY gives a column the statement's spelling. With `exact`, it keeps its number.
@@ -79,6 +78,17 @@ void kept_rows::note_rename(const table_state& table, const std::string& former,
                      " to " + name +
                      "; once it applies, the deleted rows that copies may keep because of "
                      "skipped.operations or smt have no value in the new column");
+}
+
+// The edit itself may add the step that drops deletes, so may_exist() alone would be too wide.
+void kept_rows::check_options(const table_state& table) const {
+    if (!may_exist(table)) return;
+    const bool has_skipped_delete = (table.topic.skipped & cdc::operation_bit('d')) != 0;
+    if (!has_skipped_delete && newly_hidden_columns(task_.settings.events.columns, table).empty())
+        return;
+    task_.note_doubt("an edit changes the records of table " + table.name.text() +
+                     ", but not the deleted rows that copies keep because of skipped.operations "
+                     "or smt; if it hides a column, overwrite its clear values in those rows");
 }
 
 void kept_rows::check_table_rename(const table_state& table) const {

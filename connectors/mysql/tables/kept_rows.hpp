@@ -16,6 +16,7 @@ class kept_rows {
     void check_definition(const table_state& table, std::span<const std::uint16_t> key,
                           const table_definition& next) const;
     void check_column_renames(const table_state& table, const statement& parsed) const;
+    void check_options(const table_state& table) const;
     void check_table_rename(const table_state& table) const;
     void check_truncate(const table_state& table) const;
 

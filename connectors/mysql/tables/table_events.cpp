@@ -481,6 +481,7 @@ void table_events::follow_options(table_state& table) {
     check_fields(table, relation);
     const auto [row, key] = option_digests(relation, task_.writer->schema_of(relation), settings);
     if (row == table.topic.row_digest && key == table.topic.key_digest) return;
+    kept_rows_.check_options(table);
     const bool lacks_deletes = note_route(table, relation);
     const bool has_other_keys = std::exchange(table.topic.key_digest, key) != key;
     const auto effect =

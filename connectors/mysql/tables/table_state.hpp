@@ -38,7 +38,7 @@ struct ddl_marks {
     bool is_created = false;       // it has begun empty, by a statement in the stream
     bool is_key_modified = false;  // a statement has modified a key column
     bool may_be_renamed = false;   // a RENAME has named it or a temporary table of its name
-    bool may_be_unlogged = false;  // the source has moved to another server
+    bool may_be_unlogged = false;  // after a gap, or a move to another server
     std::vector<std::string> added_columns = {};  // in lower case; also by a rename
     bool has_unknown_columns = false;             // it may have gained columns besides those
     // A table from outside the capture has replaced it, and should have no other columns.
