@@ -280,7 +280,9 @@ void ddl_follower::hide_copied_columns(table_state& table, const table_definitio
             inherit_names(former, table);
             task_.note_doubt("table " + table.name.text() +
                              " was created by a query and may have the values of " + name.text() +
-                             "." + each.name + ", so it gets the column rules of that table");
+                             "." + each.name +
+                             " or of another column of that name, so it gets the column rules of " +
+                             name.text());
         }
     }
 }
