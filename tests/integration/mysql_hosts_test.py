@@ -200,6 +200,31 @@ def a_rolling_schema_change_is_found_at_the_failover(shop):
 
 
 @scenario
+def a_rolling_change_of_a_character_set_or_labels_is_found(shop):
+    primary, replica = create_pair(shop)
+    shop.source("""create table notes(id int primary key, s text charset latin1);
+        insert into notes values (1, x'c3a9');
+        create table orders(id int primary key, state enum('new', 'paid'));
+        create table pairs(id int primary key, a int, b int); insert into pairs values (1, 2, 3)""")
+    shop.capture = {"dsn": primary.dsn(replica)}
+    shop.start_copy("notes", "pairs")
+    replica.catch_up(primary)
+    replica.sql("""set sql_log_bin = 0; alter table shop.notes modify s blob;
+        alter table shop.notes modify s text charset utf8mb4;
+        alter table shop.orders modify state enum('new', 'held', 'paid')""")
+    shop.apply("orders", "insert into orders values (1, 'paid')")
+    shop.weir.stop()
+    replica.catch_up(primary)
+    replica.sql("set sql_log_bin = 0; alter table shop.pairs change a b int, change b a int")
+    primary.kill()
+    replica.promote()
+    shop.use(replica)
+    shop.source("alter table pairs add index (a)")
+    shop.run()
+    shop.equal("notes", "orders", "pairs")
+
+
+@scenario
 def a_read_starts_over_on_a_successor_with_other_columns(shop):
     primary, replica = create_pair(shop)
     shop.source(f"""create table many(id int primary key);

@@ -32,6 +32,10 @@ std::string as_in_catalog(std::string_view label) {
     return out;
 }
 
+bool is_same_label(std::string_view one, std::string_view other) {
+    return as_in_catalog(one) == as_in_catalog(other);
+}
+
 // Whether each value of the first type is the same in a record of the second.
 bool keeps_values(const column_definition& before, const column_definition& now) {
     if (before.kind != now.kind || (now.is_padded && !before.is_padded)) return false;
@@ -49,11 +53,16 @@ bool keeps_values(const column_definition& before, const column_definition& now)
     return before.has_type_of(now);
 }
 
-// The catalog garbles binary labels.
+// Replication copies the bytes of a text and the positions of labels, so neither may change its
+// meaning. The catalog garbles binary labels.
 bool is_same_column(const column_definition& before, const column_definition& now) {
-    return before.name == now.name && before.has_type_of(now) &&
-           (now.charset == "binary" || keeps_values(before, now)) &&
-           (now.is_nullable || !before.is_nullable);
+    if (before.name != now.name || !before.has_type_of(now) || before.charset != now.charset)
+        return false;
+    if (before.is_nullable && !now.is_nullable) return false;
+    return now.charset == "binary" ||
+           (keeps_values(before, now) &&
+            std::ranges::mismatch(before.labels, now.labels, is_same_label).in1 ==
+                before.labels.end());
 }
 
 bool has_same_key(const table_state& table, const table_definition& next) {
@@ -144,12 +153,14 @@ definition_change compare_definitions(const table_state& table, const table_defi
 }
 
 bool has_unlogged_columns(const table_state& table, const table_definition& next) {
-    const auto& before = table.definition->columns;
-    return std::ranges::any_of(next.columns, [&](const column_definition& now) {
-        const auto former = std::ranges::find(before, now.name, &column_definition::name);
-        if (former != before.end()) return !is_same_column(*former, now);
-        return std::ranges::count(table.ddl.added_columns, base::lower(now.name)) == 0;
-    });
+    const auto stays = [&](const column_definition& each) {
+        return table.numbers.contains(base::lower(each.name));
+    };
+    const auto is_older = [&](const column_definition& each) {
+        return !base::contains_in_any_case(table.ddl.added_columns, each.name);
+    };
+    return !std::ranges::equal(table.definition->columns | std::views::filter(stays),
+                               next.columns | std::views::filter(is_older), is_same_column);
 }
 
 bool keeps_columns(const table_state& table, std::span<const std::uint16_t> columns,

@@ -19,8 +19,8 @@ struct definition_change {
 definition_change compare_definitions(const table_state& table, const table_definition& next,
                                       const cdc::event_options& options);
 
-// Compares `next` with the table's stored definition. Returns true if a column's type differs, or
-// if `next` has a new column that is not in `table.ddl.added_columns`.
+// Whether `next` differs from the table's stored definition, other than by the columns that
+// statements have added or dropped.
 bool has_unlogged_columns(const table_state& table, const table_definition& next);
 
 // Whether a column keeps all its values in a new type, and so keeps them distinct.
