@@ -456,22 +456,6 @@ def a_chosen_key_lets_a_table_without_a_key_be_repaired(shop):
 
 
 @scenario
-def a_repair_that_removes_kept_rows_is_a_problem(shop):
-    shop.source("""create table t(a int not null, b int, c int);
-        insert into t values (1, 1, 1), (2, 2, 2)""")
-    shop.capture = {"message.key.columns": "shop.t:a", "skipped.operations": "d"}
-    shop.start_copy("t")
-    shop.source("delete from t where a = 1; alter table t drop c")
-    shop.settle()
-    assert not shop.events("t", "t") and not shop.source_problems()
-    shop.source("alter table t modify b bigint")
-    shop.reports("shop.t had", "may have removed the deleted rows")
-    shop.source("""create table u(id int primary key); insert into u values (1);
-        create table spare like u; drop table u; rename table spare to u""")
-    shop.reports("shop.u had")
-
-
-@scenario
 def a_filter_needs_a_key(shop):
     shop.source("create table log(n int)")
     shop.capture = {"snapshot.filter": {"shop.log": "n > 1"}}
@@ -645,21 +629,6 @@ def the_rename_of_an_absent_column_is_no_leak(shop):
     shop.source("alter table items rename column if exists absent to s")
     shop.settle()
     assert not shop.source_problems()
-
-
-@scenario
-def a_truncate_that_removes_rows_kept_by_smt_is_a_problem(shop):
-    shop.source(ITEMS)
-    shop.capture = {"format": "debezium", "skipped.operations": "none", "on_gap": "resnapshot",
-                    "smt": [{"type": "ExtractNewRecordState",
-                             "delete.tombstone.handling.mode": "rewrite"}]}
-    shop.run()
-    shop.await_events("items", 3)
-    shop.source("delete from items where id = 1")
-    shop.await_events("items", 4)
-    assert not shop.source_problems()
-    shop.source("set binlog_format = statement; update items set n = 0")
-    shop.reports("shop.items had", "may have removed the deleted rows")
 
 
 main()

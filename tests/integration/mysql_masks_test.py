@@ -2,8 +2,7 @@
 the stream. Method: look for the clear values in the topic and in the copy in Postgres."""
 from mysql_pipeline import GATE, ITEMS, SWAP, main, numbers, only_on
 from pipeline_process import weir
-from sync_edits import effects
-from sync_pair import full_scenario, scenario
+from sync_pair import scenario
 
 MASK = {"columns.mask": ["shop.users.email"]}
 LIMIT = {"columns.truncate": {"shop.*.*": 1000}}
@@ -746,19 +745,6 @@ def a_mask_follows_names_that_begin_with_a_dot(shop):
     start_masked(shop)
     shop.source("alter table users change .email .address varchar(40), add email text")
     shop.expect("select address from shop.users", "****")
-
-
-@full_scenario
-def a_later_mask_misses_the_rows_of_skipped_deletes(shop):
-    shop.source(ITEMS)
-    shop.capture = {"skipped.operations": "d"}
-    shop.start_copy("items")
-    shop.source("delete from items where id = 1")
-    shop.settle()
-    shop.capture["columns.mask"] = ["shop.items.s"]
-    assert "clear values of s stay in the topic of shop.items" in str(effects(shop, shop.text()))
-    shop.restart()
-    shop.reports("an edit changes the records of table shop.items", "clear values")
 
 
 main()

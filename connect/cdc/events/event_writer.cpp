@@ -118,6 +118,8 @@ class event_writer::state {
             mark(connect::data::keyless_load_header);
         if (!place.excluded.empty() && records_.size() > first)
             mark(connect::data::excluded_header, memory_.copy(place.excluded));
+        if (!place.masked.empty() && records_.size() > first)
+            mark(connect::data::masked_header, memory_.copy(place.masked));
         if (!place.redefined.empty() && records_.size() > first)
             mark(connect::data::redefined_header, memory_.copy(place.redefined));
         if (!reloading_.empty() && change.op == operation::read && records_.size() > first &&

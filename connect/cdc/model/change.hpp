@@ -80,6 +80,7 @@ struct change_place {
     bool precedes_load = false;        // see data::early_change_header
     bool begins_keyless_load = false;  // see data::keyless_load_header
     std::string_view excluded = {};    // the value of the row's excluded_header; empty: none
+    std::string_view masked = {};      // see data::masked_header
     std::string_view redefined = {};   // see data::redefined_header
     earlier_delivery delivered = earlier_delivery::none;
 

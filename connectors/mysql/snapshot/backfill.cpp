@@ -328,6 +328,7 @@ void backfill::write_rows() {
             !job_->has_rows && !place.is_partial && read.kind != read_kind::initial;
         place.snapshot = marker_of(chunk_->ends_table && next_row_ + 1 == count);
         place.excluded = next_row_ == 0 ? std::string_view(excluded_) : "";
+        place.masked = table.rules.new_masks;
         place.redefined = begins_reread && is_exact ? connect::data::all_rows : "";
         place.begins_keyless_load =
             begins_reread && table.topic.has_records && table.record_key.empty();
@@ -337,6 +338,8 @@ void backfill::write_rows() {
                        nullptr, place)
                  .empty())
             ++task.counts.erroneous;
+        else if (!place.masked.empty())
+            with_.events.forget_masks(table);
         task.stored.has_snapshot_rows |= read.kind == read_kind::initial;
         job_->has_rows = true;
     }

@@ -375,6 +375,7 @@ void change_writer::write_captured_row(table_state& table, std::span<const cdc::
     with_.events.before_row(table, rows_.after());
     if (rows_.flaws().is_any()) with_.events.note_flaws(table, rows_.flaws());
     if (!std::exchange(table.topic.has_changes, true)) with_.task.tables.note_change(table);
+    if (!rows_.after().empty()) place_.masked = table.rules.new_masks;
     const bool is_written = write_change(
         {.op = event_.op,
          .of = table_->relation.get(),
@@ -382,6 +383,7 @@ void change_writer::write_captured_row(table_state& table, std::span<const cdc::
          .before = before,
          .after = rows_.after()},
         delivered);
+    if (!std::exchange(place_.masked, {}).empty() && is_written) with_.events.forget_masks(table);
     // If the options drop the change, the chunk must keep its row.
     if (is_written && !table.reads.empty()) note();
 }

@@ -231,7 +231,8 @@ std::optional<constrained_columns> constraints_in(const tree& json) {
 
 rule_marks rules_in(const tree& json) {
     rule_marks out = {.table_aliases = names_in(json["table_aliases"]),
-                      .clear_columns = texts_of(json["clear_columns"])};
+                      .clear_columns = texts_of(json["clear_columns"]),
+                      .new_masks = std::string(json["new_masks"].string())};
     for (const auto& name : texts_of(json["hidden_columns"]))
         out.hidden_columns[name] = number_of<std::uint32_t>(json["truncated_columns"][name]);
     for (const auto& [name, aliases] : json["column_aliases"].members())
@@ -375,6 +376,7 @@ std::string offset_of(const table_state& table) {
                              {"difference", table.topic.difference},
                              {"extra_rows", table.topic.has_extra_rows}});
     if (table.definition) out.set("definition", json_of(*table.definition));
+    if (!table.rules.new_masks.empty()) out.set("new_masks", table.rules.new_masks);
     if (table.topic.had_key) out.set("had_key", true);
     if (table.topic.has_unfit_key) out.set("unfit_key", true);
     if (table.topic.was_truncated) out.set("truncated", true);

@@ -48,6 +48,12 @@ cdc::relation with_column(const table_state& table, const std::string& column) {
     return out;
 }
 
+bool may_exceed(const column_definition& column, std::uint32_t characters) {
+    using enum column_kind;
+    if (column.kind == text) return column.size == 0 || column.size > characters;
+    return column.kind == binary || column.kind == json || !column.labels.empty();
+}
+
 }  // namespace
 
 void note_renamed_columns(table_state& table,
@@ -247,7 +253,8 @@ std::vector<std::string> newly_hidden_columns(const cdc::column_rules& rules,
     for (const auto& each : table.definition->columns) {
         const auto found = hidden.find(each.name);
         const auto before = found == hidden.end() ? all_characters : found->second;
-        if (shown_of(rules, table, each.name) < before) out.push_back(each.name);
+        const auto shown = shown_of(rules, table, each.name);
+        if (shown < before && (shown == 0 || may_exceed(each, shown))) out.push_back(each.name);
     }
     return out;
 }

@@ -20,10 +20,14 @@ bool may_be_renamed_unseen(const table_state& table, const std::string& column) 
 
 }  // namespace
 
+cdc::key_steps::effects kept_rows::steps_of(const table_state& table) const {
+    return steps_.of_topic(topic_of({.schema = table.name.database, .table = table.name.table},
+                                    task_.settings.events));
+}
+
 bool kept_rows::may_exist(const table_state& table) const {
     const auto& options = task_.settings.events;
-    const auto steps = steps_.of_topic(
-        topic_of({.schema = table.name.database, .table = table.name.table}, options));
+    const auto steps = steps_of(table);
     // A step may drop a delete, or rewrite it as a row with a mark.
     const auto kept = cdc::operation_bit('d') | cdc::operation_bit('w');
     return table.topic.has_records &&
@@ -80,15 +84,27 @@ void kept_rows::note_rename(const table_state& table, const std::string& former,
                      "skipped.operations or smt have no value in the new column");
 }
 
-// The edit itself may add the step that drops deletes, so may_exist() alone would be too wide.
-void kept_rows::check_options(const table_state& table) const {
-    if (!may_exist(table)) return;
-    const bool has_skipped_delete = (table.topic.skipped & cdc::operation_bit('d')) != 0;
-    if (!has_skipped_delete && newly_hidden_columns(task_.settings.events.columns, table).empty())
-        return;
-    task_.note_doubt("an edit changes the records of table " + table.name.text() +
-                     ", but not the deleted rows that copies keep because of skipped.operations "
-                     "or smt; if it hides a column, overwrite its clear values in those rows");
+void kept_rows::follow_options(table_state& table) const {
+    const auto& options = task_.settings.events;
+    const auto hidden = newly_hidden_columns(options.columns, table);
+    // A sink may keep deleted rows by its own options. With `exact`, definitions show it the rules.
+    for (const auto& each : hidden) {
+        if (options.format == cdc::event_format::exact || !table.topic.has_records ||
+            !captures_column(options.columns, table, each))
+            continue;
+        auto& masks = table.rules.new_masks;
+        masks.append(masks.empty() ? "" : "\n")
+            .append(cdc::adjusted_name(each, options.field_names));
+    }
+    const bool has_skipped =
+        (table.topic.skipped & (cdc::operation_bit('d') | cdc::operation_bit('t'))) != 0;
+    // The former steps are unknown, so any step that masks may be new.
+    const bool is_due = has_skipped ? !hidden.empty() || !steps_of(table).masks.empty()
+                                    : !hidden.empty() && may_exist(table);
+    if (!is_due) return;
+    task_.note_doubt("an edit may hide a column of table " + table.name.text() +
+                     ", but the deleted rows that copies keep because of skipped.operations or smt "
+                     "have its clear values; overwrite or delete those rows");
 }
 
 void kept_rows::check_table_rename(const table_state& table) const {

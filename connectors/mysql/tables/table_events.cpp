@@ -423,6 +423,11 @@ void table_events::note_activity(table_state& table, const cdc::table_activity& 
     task_.tables.note_change(table);
 }
 
+void table_events::forget_masks(table_state& table) {
+    table.rules.new_masks.clear();
+    task_.tables.note_change(table);
+}
+
 void table_events::note_flaws(table_state& table, const row_flaws& flaws) {
     if (flaws.has_ambiguous_key)
         note_difference(table,
@@ -481,7 +486,7 @@ void table_events::follow_options(table_state& table) {
     check_fields(table, relation);
     const auto [row, key] = option_digests(relation, task_.writer->schema_of(relation), settings);
     if (row == table.topic.row_digest && key == table.topic.key_digest) return;
-    kept_rows_.check_options(table);
+    kept_rows_.follow_options(table);
     const bool lacks_deletes = note_route(table, relation);
     const bool has_other_keys = std::exchange(table.topic.key_digest, key) != key;
     const auto effect =

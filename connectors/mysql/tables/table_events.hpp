@@ -63,6 +63,8 @@ class table_events {
     void note_skipped_rows(table_state& table);
     // A read without a condition delivers its first chunk.
     void note_whole_read(table_state& table);
+    // A row has had data::masked_header.
+    void forget_masks(table_state& table);
     // For rows of the adopted definition.
     void note_flaws(table_state& table, const row_flaws& flaws);
     void truncate(table_state& table);

@@ -60,6 +60,7 @@ struct rule_marks {
     std::map<std::string, std::uint32_t> hidden_columns = {};  // with their shown_characters()
     // In lower case; empty if none is hidden. A truncate rule for all tables does not count here.
     std::vector<std::string> clear_columns = {};
+    std::string new_masks = {};  // the value of the next data::masked_header
 };
 
 // What a table's topic has, and under which options it was written.

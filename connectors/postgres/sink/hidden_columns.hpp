@@ -26,6 +26,8 @@ class hidden_columns {
     void note_outline(noted_table& table, const table_outline& outline);
     // The row's source names the columns that it leaves out, one per line.
     void note_excluded(noted_table& table, const std::string& topic, std::string_view names);
+    // The source has begun to mask, hash or truncate the column.
+    void note_mask(table_feed& feed, const std::string& name);
     // A field list leaves out a column that the records have.
     void skip(noted_table& table, const std::string& name);
     // The sink no longer writes a column that may have its values.
@@ -35,7 +37,6 @@ class hidden_columns {
     void note_columns(noted_table& table, const std::string& topic,
                       std::span<const std::string_view> names);
     void follow_column(noted_table& table, const std::string& name);
-    void note_mask(table_feed& feed, const std::string& name);
     void hide_former_names(noted_table& table, const std::string& name);
 
     table_notes& notes_;

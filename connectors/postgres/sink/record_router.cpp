@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/text/lists.hpp"
 #include "connect/data/reload_headers.hpp"
 #include "connectors/postgres/sink/namesakes.hpp"
 #include "connectors/postgres/sink/type_checks.hpp"
@@ -226,6 +227,10 @@ void record_router::note_columns(const routed& input, const row_mapping& mapping
     const auto excluded = header_text(input.record, data::excluded_header);
     if (!excluded.empty())
         tables_.hidden().note_excluded(*feed.noted, std::string(topic), excluded);
+    if (const auto masked = header_text(input.record, data::masked_header); !masked.empty()) {
+        for (const auto each : base::split(masked, '\n'))
+            tables_.hidden().note_mask(feed, std::string(each));
+    }
     if (row_form(input.record.value).is_event()) return;
     const auto redefined = header_text(input.record, data::redefined_header);
     if (!redefined.empty())
