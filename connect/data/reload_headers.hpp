@@ -25,9 +25,10 @@ inline constexpr std::string_view early_change_header = "__weir.early";
 // On the first row of each chunk of a back-fill that the source has begun itself. Its value lists
 // the table's columns that records lack, one per line.
 inline constexpr std::string_view excluded_header = "__weir.excluded";
-// On the first row after an edit has added column rules, in formats without
-// definitions. Its value lists the columns that they now mask, hash or truncate, one per line.
+// On the first row after an edit has hidden columns. Its value lists those that rules now mask,
+// hash or truncate, one per line, and has `any_column` for a new step.
 inline constexpr std::string_view masked_header = "__weir.masked";
+inline constexpr std::string_view any_column = "*";
 // For readers whose transforms drop definitions. On the first row after a definition that changes
 // the older rows, its value lists those columns, one per line. In the first chunk of a back-fill
 // of the whole table, it is `all_rows`.

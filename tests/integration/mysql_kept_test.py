@@ -192,7 +192,7 @@ def a_later_mask_misses_the_rows_of_a_skipped_truncate(shop):
     shop.await_events("items", 3)
     shop.source("truncate items")
     shop.settle()
-    shop.capture["columns.truncate"] = {"shop.*.*": 20}
+    shop.capture["columns.truncate"] = {"shop.*.*": 100}
     shop.restart()
     shop.settle()
     assert not shop.source_problems()
@@ -217,6 +217,63 @@ def a_later_mask_misses_the_rows_that_a_sink_keeps(shop):
     shop.expect("select s from mirror", "****")
     problem(shop, "copy", "column s .* may keep their clear values")
     assert not shop.weir.trace("mirror")
+
+
+@scenario
+def a_later_mask_misses_the_rows_of_a_truncate_in_the_backlog(shop):
+    shop.source(ITEMS + "create table other like items; insert into other select * from items")
+    shop.capture = {"format": "debezium"}
+    shop.run()
+    shop.await_events("items", 3)
+    shop.await_events("other", 3)
+    shop.weir.stop()
+    shop.source("truncate items")
+    shop.capture["columns.mask"] = ["shop.*.s"]
+    shop.run()
+    shop.reports("an edit may hide a column of table shop.items")
+    shop.await_events("other", 6)
+    shop.source("truncate other")
+    shop.settle()
+    assert "shop.other" not in shop.source_problems()
+
+
+@scenario
+def a_later_mask_misses_the_values_under_a_former_name(shop):
+    names = "by_column", "by_case", "by_table", "by_other"
+    shop.source(ITEMS)
+    for each in names:
+        shop.source(f"create table {each} like items; insert into {each} select * from items")
+    shop.start_copy(*names)
+    shop.source("""alter table by_column rename column s to t; alter table by_case modify S text;
+        rename table by_table to by_name; alter table by_other rename column n to m""")
+    shop.equal("by_column", "by_name", "by_other")
+    shop.capture["columns.mask"] = ["shop.*.s", "shop.by_column.t"]
+    shop.restart()
+    shop.reports("shop.by_column, but", "shop.by_case, but", "shop.by_name, but", "a former name")
+    assert "by_other" not in shop.source_problems() and "items" not in shop.source_problems()
+
+
+@scenario
+def a_later_step_misses_kept_rows(shop):
+    shop.source(ITEMS)
+    unwrap = {"type": "ExtractNewRecordState", "delete.tombstone.handling.mode": "rewrite"}
+    shop.capture = {"format": "debezium", "smt": [unwrap]}
+    shop.start_copy(**{"from": ["shop.shop.items"], "table": "items", "delete.enabled": False})
+    shop.expect("select id from items", 1, 2, 3)
+    shop.capture["smt"] = [unwrap, {"type": "MaskField$Value", "fields": "s", "replacement": "*"}]
+    shop.restart()
+    shop.reports("an edit may hide a column of table shop.items")
+    problem(shop, "copy", "a column of .* may keep their clear values")
+
+
+@scenario
+def a_stricter_rule_misses_the_rows_that_a_sink_keeps(shop):
+    shop.source(ITEMS)
+    shop.capture = {"columns.truncate": {"shop.*.*": 1000}}
+    shop.start_copy("items", **{"delete.enabled": False})
+    shop.capture["columns.mask"] = ["shop.items.s"]
+    shop.restart()
+    problem(shop, "copy", "column s .* may keep their clear values")
 
 
 main()

@@ -328,7 +328,7 @@ void backfill::write_rows() {
             !job_->has_rows && !place.is_partial && read.kind != read_kind::initial;
         place.snapshot = marker_of(chunk_->ends_table && next_row_ + 1 == count);
         place.excluded = next_row_ == 0 ? std::string_view(excluded_) : "";
-        place.masked = table.rules.new_masks;
+        place.masked = table.masks.header;
         place.redefined = begins_reread && is_exact ? connect::data::all_rows : "";
         place.begins_keyless_load =
             begins_reread && table.topic.has_records && table.record_key.empty();
@@ -339,7 +339,7 @@ void backfill::write_rows() {
                  .empty())
             ++task.counts.erroneous;
         else if (!place.masked.empty())
-            with_.events.forget_masks(table);
+            with_.events.masks().forget_header(table);
         task.stored.has_snapshot_rows |= read.kind == read_kind::initial;
         job_->has_rows = true;
     }
@@ -368,6 +368,7 @@ void backfill::end_chunk() {
     if (auto& reread_us = with_.history.tables[table.name].reread_us;
         reread_us != 0 && table.reads.front().is_required())
         reread_us = with_.task.now_us;
+    if (table.reads.front().is_required()) table.masks.is_unread = false;
     with_.history.end(table.name, table.reads.front(), "");
     table.reads.erase(table.reads.begin());
     with_.task.tables.note_status(table);

@@ -220,6 +220,7 @@ void change_writer::write_truncate(table_state& table) {
     const auto relation = table.relation ? *table.relation : with_.events.describe(table);
     const bool is_written = write_change({.op = cdc::operation::truncate, .of = &relation},
                                          cdc::earlier_delivery::none);
+    if (!is_written) with_.events.masks().note_skipped_truncate(table);
     if (is_written && (!table.topic.has_records || with_.events.check_truncate(table)))
         with_.events.end_difference(table);
 }
@@ -375,7 +376,7 @@ void change_writer::write_captured_row(table_state& table, std::span<const cdc::
     with_.events.before_row(table, rows_.after());
     if (rows_.flaws().is_any()) with_.events.note_flaws(table, rows_.flaws());
     if (!std::exchange(table.topic.has_changes, true)) with_.task.tables.note_change(table);
-    if (!rows_.after().empty()) place_.masked = table.rules.new_masks;
+    if (!rows_.after().empty()) place_.masked = table.masks.header;
     const bool is_written = write_change(
         {.op = event_.op,
          .of = table_->relation.get(),
@@ -383,7 +384,8 @@ void change_writer::write_captured_row(table_state& table, std::span<const cdc::
          .before = before,
          .after = rows_.after()},
         delivered);
-    if (!std::exchange(place_.masked, {}).empty() && is_written) with_.events.forget_masks(table);
+    if (!std::exchange(place_.masked, {}).empty() && is_written)
+        with_.events.masks().forget_header(table);
     // If the options drop the change, the chunk must keep its row.
     if (is_written && !table.reads.empty()) note();
 }

@@ -231,13 +231,28 @@ std::optional<constrained_columns> constraints_in(const tree& json) {
 
 rule_marks rules_in(const tree& json) {
     rule_marks out = {.table_aliases = names_in(json["table_aliases"]),
-                      .clear_columns = texts_of(json["clear_columns"]),
-                      .new_masks = std::string(json["new_masks"].string())};
+                      .clear_columns = texts_of(json["clear_columns"])};
     for (const auto& name : texts_of(json["hidden_columns"]))
         out.hidden_columns[name] = number_of<std::uint32_t>(json["truncated_columns"][name]);
     for (const auto& [name, aliases] : json["column_aliases"].members())
         out.column_aliases[name] = texts_of(aliases);
     return out;
+}
+
+mask_marks masks_in(const tree& json) {
+    return {.steps = texts_of(json["steps"]),
+            .renamed_columns = texts_of(json["renamed_columns"]),
+            .has_former_name = json["former_name"].is_true(),
+            .is_unread = json["unread"].is_true(),
+            .header = std::string(json["header"].string())};
+}
+
+tree json_of(const mask_marks& masks) {
+    return tree::object({{"steps", tree::array_of(masks.steps)},
+                         {"renamed_columns", tree::array_of(masks.renamed_columns)},
+                         {"former_name", masks.has_former_name},
+                         {"unread", masks.is_unread},
+                         {"header", masks.header}});
 }
 
 topic_state topic_in(const tree& json) {
@@ -278,6 +293,7 @@ bool read_table(const tree& partition, const tree& json, table_state& into) {
             .last_number = number_of<std::int16_t>(json["last_number"]),
             .former_columns = texts_of(json["former_columns"]),
             .rules = rules_in(json),
+            .masks = masks_in(json["masks"]),
             .unread_keys = names_in(json["unread_keys"]),
             .invalid_dates = texts_of(json["invalid_dates"]),
             .virtual_columns = texts_of(json["virtual_columns"]),
@@ -376,7 +392,7 @@ std::string offset_of(const table_state& table) {
                              {"difference", table.topic.difference},
                              {"extra_rows", table.topic.has_extra_rows}});
     if (table.definition) out.set("definition", json_of(*table.definition));
-    if (!table.rules.new_masks.empty()) out.set("new_masks", table.rules.new_masks);
+    if (table.masks != mask_marks()) out.set("masks", json_of(table.masks));
     if (table.topic.had_key) out.set("had_key", true);
     if (table.topic.has_unfit_key) out.set("unfit_key", true);
     if (table.topic.was_truncated) out.set("truncated", true);

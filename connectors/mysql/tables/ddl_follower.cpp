@@ -374,7 +374,7 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
 void ddl_follower::alter(const table_name& name, const statement& parsed) {
     auto* table = task_.tables.find(name);
     auto* shadowed = task_.tables.find_shadowed(name);
-    if (const auto* captured = shadowed != nullptr ? shadowed : table) {
+    if (auto* captured = shadowed != nullptr ? shadowed : table) {
         const auto& next = parsed.renames.empty() ? captured->name : parsed.renames.front().second;
         for (const auto& [former, now] : parsed.renamed_columns) {
             if (!parsed.may_lack_renamed_column || shadowed != nullptr ||
@@ -382,6 +382,7 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
                 note_clear_values(*captured, former, {next.database, next.table, now});
         }
         events_.kept().check_column_renames(*captured, parsed);
+        events_.masks().note_renames(*captured, parsed);
     }
     // pt-online-schema-change creates its table without LIKE.
     if (const auto* known = task_.tables.find_known(name);
@@ -502,6 +503,8 @@ void ddl_follower::take_name(const table_name& name, const table_state& former) 
     }
     events_.renew(table, read_kind::definition);
     table.engine = former.engine;
+    table.masks.has_former_name |=
+        former.masks.has_former_name || former.topic.has_records || former.topic.was_truncated;
     check_origin(table, former, std::move(expected));
     keep_rules(former, name);
     events_.repair(table, row_effect::changes_values, "has come with rows that the binlog lacks");

@@ -33,6 +33,7 @@ std::string as_in_catalog(std::string_view label) {
 }
 
 bool is_same_label(std::string_view one, std::string_view other) {
+    if (!one.contains('?') && !other.contains('?')) return one == other;
     return as_in_catalog(one) == as_in_catalog(other);
 }
 

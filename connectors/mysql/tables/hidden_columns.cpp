@@ -49,9 +49,23 @@ cdc::relation with_column(const table_state& table, const std::string& column) {
 }
 
 bool may_exceed(const column_definition& column, std::uint32_t characters) {
+    // No number, time or address has a longer text.
+    constexpr std::uint32_t scalar_characters_max = 80;
     using enum column_kind;
-    if (column.kind == text) return column.size == 0 || column.size > characters;
-    return column.kind == binary || column.kind == json || !column.labels.empty();
+    switch (column.kind) {
+        case text:
+            return column.size == 0 || column.size > characters;
+        case binary:
+        case enumeration:
+        case set:
+        case json:
+        case point:
+        case geometry:
+        case vector:
+            return true;
+        default:
+            return characters < scalar_characters_max;
+    }
 }
 
 }  // namespace

@@ -84,29 +84,6 @@ void kept_rows::note_rename(const table_state& table, const std::string& former,
                      "skipped.operations or smt have no value in the new column");
 }
 
-void kept_rows::follow_options(table_state& table) const {
-    const auto& options = task_.settings.events;
-    const auto hidden = newly_hidden_columns(options.columns, table);
-    // A sink may keep deleted rows by its own options. With `exact`, definitions show it the rules.
-    for (const auto& each : hidden) {
-        if (options.format == cdc::event_format::exact || !table.topic.has_records ||
-            !captures_column(options.columns, table, each))
-            continue;
-        auto& masks = table.rules.new_masks;
-        masks.append(masks.empty() ? "" : "\n")
-            .append(cdc::adjusted_name(each, options.field_names));
-    }
-    const bool has_skipped =
-        (table.topic.skipped & (cdc::operation_bit('d') | cdc::operation_bit('t'))) != 0;
-    // The former steps are unknown, so any step that masks may be new.
-    const bool is_due = has_skipped ? !hidden.empty() || !steps_of(table).masks.empty()
-                                    : !hidden.empty() && may_exist(table);
-    if (!is_due) return;
-    task_.note_doubt("an edit may hide a column of table " + table.name.text() +
-                     ", but the deleted rows that copies keep because of skipped.operations or smt "
-                     "have its clear values; overwrite or delete those rows");
-}
-
 void kept_rows::check_table_rename(const table_state& table) const {
     if (!may_exist(table)) return;
     task_.note_doubt("table " + table.name.text() +

@@ -12,17 +12,17 @@ class kept_rows {
   public:
     kept_rows(task_state& task, const cdc::key_steps& steps) : task_(task), steps_(steps) {}
 
+    cdc::key_steps::effects steps_of(const table_state& table) const;
+    bool may_exist(const table_state& table) const;
+
     // Each is called before the table's state reflects the change.
     void check_definition(const table_state& table, std::span<const std::uint16_t> key,
                           const table_definition& next) const;
     void check_column_renames(const table_state& table, const statement& parsed) const;
-    void follow_options(table_state& table) const;
     void check_table_rename(const table_state& table) const;
     void check_truncate(const table_state& table) const;
 
   private:
-    cdc::key_steps::effects steps_of(const table_state& table) const;
-    bool may_exist(const table_state& table) const;
     void note_rename(const table_state& table, const std::string& former,
                      const std::string& name) const;
 

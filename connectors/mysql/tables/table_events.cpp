@@ -100,6 +100,7 @@ void table_events::adopt(table_state& table, const table_definition& definition,
     std::tie(table.topic.row_digest, table.topic.key_digest) =
         option_digests(*table.relation, schema, task_.settings);
     note_route(table, *table.relation);
+    later_masks_.note_steps(table);
     follow_left_topic(table);
     task_.tables.note_change(table);
     const bool has_other_form = !former_key.empty() && former_key != table.topic.key_digest;
@@ -309,6 +310,7 @@ void table_events::renew(table_state& table, read_kind read) {
              .id = ++task_.stored.last_table_id,
              .ddl = {.may_be_unlogged = table.ddl.may_be_unlogged},
              .rules = table.rules,
+             .masks = table.masks,
              .topic = {.has_records = topic.has_records,
                        .has_changes = topic.has_changes,
                        .was_truncated = topic.was_truncated,
@@ -423,11 +425,6 @@ void table_events::note_activity(table_state& table, const cdc::table_activity& 
     task_.tables.note_change(table);
 }
 
-void table_events::forget_masks(table_state& table) {
-    table.rules.new_masks.clear();
-    task_.tables.note_change(table);
-}
-
 void table_events::note_flaws(table_state& table, const row_flaws& flaws) {
     if (flaws.has_ambiguous_key)
         note_difference(table,
@@ -486,7 +483,7 @@ void table_events::follow_options(table_state& table) {
     check_fields(table, relation);
     const auto [row, key] = option_digests(relation, task_.writer->schema_of(relation), settings);
     if (row == table.topic.row_digest && key == table.topic.key_digest) return;
-    kept_rows_.follow_options(table);
+    later_masks_.follow_options(table);
     const bool lacks_deletes = note_route(table, relation);
     const bool has_other_keys = std::exchange(table.topic.key_digest, key) != key;
     const auto effect =

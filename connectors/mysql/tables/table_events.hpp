@@ -6,7 +6,7 @@
 #include "connectors/mysql/binlog/statement.hpp"
 #include "connectors/mysql/model/row_flaws.hpp"
 #include "connectors/mysql/source/task_state.hpp"
-#include "connectors/mysql/tables/kept_rows.hpp"
+#include "connectors/mysql/tables/later_masks.hpp"
 #include "connectors/mysql/tables/read_history.hpp"
 
 namespace weir::connectors::mysql {
@@ -17,7 +17,8 @@ class table_events {
         : task_(task),
           history_(history),
           steps_(task.settings.row_form, task.settings.events),
-          kept_rows_(task, steps_) {}
+          kept_rows_(task, steps_),
+          later_masks_(task, kept_rows_) {}
 
     // Makes it the table's definition. It may queue a read, which ends a running one.
     void adopt(table_state& table, const table_definition& definition,
@@ -39,6 +40,7 @@ class table_events {
     // The columns of its record key. The table has a definition.
     std::vector<std::uint16_t> key_of(const table_state& table);
     const kept_rows& kept() const { return kept_rows_; }
+    const later_masks& masks() const { return later_masks_; }
 
     // Reports a table that a query may have filled with hidden values. `cause` continues its name.
     void note_unknown_origin(const table_state& table, std::string_view cause);
@@ -63,8 +65,6 @@ class table_events {
     void note_skipped_rows(table_state& table);
     // A read without a condition delivers its first chunk.
     void note_whole_read(table_state& table);
-    // A row has had data::masked_header.
-    void forget_masks(table_state& table);
     // For rows of the adopted definition.
     void note_flaws(table_state& table, const row_flaws& flaws);
     void truncate(table_state& table);
@@ -94,6 +94,7 @@ class table_events {
     read_history& history_;
     cdc::key_steps steps_;
     kept_rows kept_rows_;
+    later_masks later_masks_;
     std::multimap<std::string, table_name> left_topics_;  // with rows of absent tables
     std::uint64_t last_version_ = 0;
 };

@@ -60,7 +60,17 @@ struct rule_marks {
     std::map<std::string, std::uint32_t> hidden_columns = {};  // with their shown_characters()
     // In lower case; empty if none is hidden. A truncate rule for all tables does not count here.
     std::vector<std::string> clear_columns = {};
-    std::string new_masks = {};  // the value of the next data::masked_header
+};
+
+// Where copies may keep clear values if an edit hides a column.
+struct mask_marks {
+    std::vector<std::string> steps = {};            // those of `smt` that hide or omit fields
+    std::vector<std::string> renamed_columns = {};  // earlier records have them under other names
+    bool has_former_name = false;                   // the same for the table
+    bool is_unread = false;                         // the read after such an edit has not ended
+    std::string header = {};                        // the value of the next data::masked_header
+
+    bool operator==(const mask_marks&) const = default;
 };
 
 // What a table's topic has, and under which options it was written.
@@ -103,6 +113,7 @@ struct table_state {
     std::int16_t last_number = 0;
     std::vector<std::string> former_columns = {};  // in lower case
     rule_marks rules = {};
+    mask_marks masks = {};
     std::vector<cascading_key> foreign_keys = {};
     // This table and its ancestors, as far as the user may not read their foreign keys.
     std::vector<table_name> unread_keys = {};

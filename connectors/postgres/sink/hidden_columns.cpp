@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/text/lists.hpp"
+#include "connect/data/reload_headers.hpp"
 #include "connectors/postgres/sink/kept_rows.hpp"
 #include "connectors/postgres/sink/table_set.hpp"
 
@@ -140,10 +141,11 @@ void hidden_columns::note_mask(table_feed& feed, const std::string& name) {
     auto& table = *feed.noted;
     hide_former_names(table, name);
     const auto& topic = table.stored.topic;
-    if (!table.note.is_written || !may_keep_rows(options_, table.note) ||
-        !options_.writes(topic, name))
-        return;
-    notes_.note_difference(table, "column " + name + " of table " + table.stored.target.text() +
+    if (!table.note.is_written || !may_keep_rows(options_, table.note)) return;
+    const bool is_known = name != connect::data::any_column;
+    if (is_known && !options_.writes(topic, name)) return;
+    notes_.note_difference(table, (is_known ? "column " + name : "a column") + " of table " +
+                                      table.stored.target.text() +
                                       " is now hidden, but rows that its source lacks may keep "
                                       "their clear values; to remove those rows, save the "
                                       "ones that you need, delete the topic " +

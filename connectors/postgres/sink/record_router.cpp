@@ -217,6 +217,13 @@ database_result<row_mapping*> record_router::mapping_for(const routed& input) {
     return added;
 }
 
+void record_router::note_masks(const routed& input) {
+    const auto masked = header_text(input.record, data::masked_header);
+    if (masked.empty()) return;
+    for (const auto each : base::split(masked, '\n'))
+        tables_.hidden().note_mask(input.feed, std::string(each));
+}
+
 // Without definitions, only the rows and their headers show how the columns change.
 void record_router::note_columns(const routed& input, const row_mapping& mapping) {
     auto& feed = input.feed;
@@ -227,10 +234,6 @@ void record_router::note_columns(const routed& input, const row_mapping& mapping
     const auto excluded = header_text(input.record, data::excluded_header);
     if (!excluded.empty())
         tables_.hidden().note_excluded(*feed.noted, std::string(topic), excluded);
-    if (const auto masked = header_text(input.record, data::masked_header); !masked.empty()) {
-        for (const auto each : base::split(masked, '\n'))
-            tables_.hidden().note_mask(feed, std::string(each));
-    }
     if (row_form(input.record.value).is_event()) return;
     const auto redefined = header_text(input.record, data::redefined_header);
     if (!redefined.empty())
@@ -284,6 +287,7 @@ database_result<void> record_router::add_row(const routed& input, const weir_rec
     if (!found) return std::unexpected(found.error());
     auto& mapping = **found;
     note_columns(input, mapping);
+    if (input.record.header_count > 0) note_masks(input);
     const auto& key = mapping.key();
     const bool is_update = value.op() == 'u' || has_header(input.record, "__debezium.oldkey");
     // After ExtractNewRecordState, a row does not say whether it is an update.

@@ -66,6 +66,7 @@ class record_router {
     database_result<void> add_event(const weir_record& record, std::size_t index,
                                     topic_state& topic);
     database_result<void> add_tombstone(const weir_record& record, std::size_t index);
+    void note_masks(const routed& input);
     void note_columns(const routed& input, const row_mapping& mapping);
     void note_keyless_rows(const routed& input, const std::vector<std::size_t>& key, bool is_keyed);
     void note_nul(const routed& input);
