@@ -106,6 +106,7 @@ def cutover_names_what_postgres_does_differently(shop):
                  "column id lacks the source's counter for each group"):
         assert each in text, (each, text)
     assert "INDEX ON" not in text, text
+    assert f"See the findings above: {text.count(': missing: ')} `missing`." in text, text
     assert shop.target("""insert into shop.posts(id) values (1)
         returning kind = 'any', encode(pad, 'hex')""") == [(True, "610000")]
 

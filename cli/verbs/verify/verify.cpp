@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <deque>
 #include <filesystem>
+#include <map>
 #include <thread>
 
 #include "base/json/value.hpp"
@@ -171,12 +172,17 @@ class verify_host {
         return is_incomplete_ ? exit_usage : exit_ok;
     }
 
+    // The number of findings of each kind that makes the run fail.
+    const std::map<std::string, std::size_t>& failures() const { return failures_; }
+
   private:
     static void report(void* context, weir_text json) {
         auto& self = *static_cast<verify_host*>(context);
         auto finding = base::json::value::parse(sdk::view(json)).value_or(base::json::value());
         const std::string kind(finding["kind"].string());
-        self.has_differences_ |= kind == "missing" || kind == "extra" || kind == "different";
+        const bool differs = kind == "missing" || kind == "extra" || kind == "different";
+        if (differs || kind == "incomplete") ++self.failures_[kind];
+        self.has_differences_ |= differs;
         self.is_incomplete_ |= kind == "incomplete" || kind.empty();
         if (const std::string message(finding["message"].string()); !message.empty())
             finding.set("message", config::without_secrets(message, self.secrets_));
@@ -275,6 +281,7 @@ class verify_host {
     input_mark mark_;
     connect::stores::positions positions_;
     std::vector<weir_position> position_views_;
+    std::map<std::string, std::size_t> failures_;
     bool has_differences_ = false;
     bool is_incomplete_ = false;
 };
@@ -302,10 +309,17 @@ void print_problems(const verify_options& options, const connect::pipeline::read
     }
 }
 
-void print_verdict(const verify_options& options, bool is_safe) {
-    const auto message = is_safe
-                             ? "It is safe to switch to the copy. Stop or remove the sink first."
-                             : "It is not safe to switch to the copy.";
+// The notes of a large schema can hide the few findings that decide.
+void print_verdict(const verify_options& options, bool is_safe,
+                   const std::map<std::string, std::size_t>& failures) {
+    std::string message = is_safe
+                              ? "It is safe to switch to the copy. Stop or remove the sink first."
+                              : "It is not safe to switch to the copy.";
+    const auto count = [](const auto& each) {
+        return fmt::format("{} `{}`", each.second, each.first);
+    };
+    if (!failures.empty())
+        message += " See the findings above: " + base::join(failures, ", ", count) + ".";
     const auto line =
         base::json::value::object({{"kind", "verdict"}, {"safe", is_safe}, {"message", message}});
     fmt::print("{}\n", options.json ? line.dump() : message);
@@ -344,11 +358,14 @@ int compare(const arguments& given, verify_options options) {
                              fmt::format("a sink of type {} cannot be verified", sink->type));
     int code = exit_ok;
     if (options.is_cutover) lineage.settings.set_list(sdk::cutover_setting, {});
+    std::map<std::string, std::size_t> failures;
     lineage.settings.with_abi(lineage.around, [&](const weir_settings& settings) {
-        code = verify_host(options, read, *sink, lineage, loader).run(connector, settings);
+        verify_host host(options, read, *sink, lineage, loader);
+        code = host.run(connector, settings);
+        failures = host.failures();
     });
     if (code != exit_ok) print_problems(options, read, components);
-    if (options.is_cutover) print_verdict(options, code == exit_ok);
+    if (options.is_cutover) print_verdict(options, code == exit_ok, failures);
     return code;
 }
 
