@@ -89,7 +89,8 @@ std::expected<connection_settings, std::string> parse_dsn(std::string_view text)
     text.remove_prefix(text.find("://") + 3);
     connection_settings out;
     // The last @ ends the login, so a password works without escapes unless it has a %.
-    const auto at = text.rfind('@');
+    // The name of a file in the parameters may have one too.
+    const auto at = text.rfind('@', text.find("?ssl-", text.find('@')));
     if (at == text.npos || at == 0)
         return std::unexpected("names no user; write mysql://USER:PASSWORD@HOST");
     auto user = text.substr(0, at);
