@@ -554,4 +554,28 @@ def a_column_renamed_in_an_accepted_gap_is_read_again(shop):
     assert shop.ids("other") == [1]
 
 
+@full_scenario
+@only_on("mariadb")
+def a_repeated_gtid_neither_skips_nor_repeats_changes(shop):
+    server = shop.use_own_server()
+    shop.source(ITEMS + "set global gtid_strict_mode = 0")
+
+    def insert(*rows):
+        for number, key in rows:
+            server.sql(f"""set gtid_domain_id = 5, gtid_seq_no = {number};
+                insert into shop.items(id) values ({key})""")
+
+    insert((8, 11), (7, 12), (8, 13))
+    shop.source("delete from items where id > 10")
+    shop.start_copy("items")
+    insert((17, 14), (18, 15))
+    shop.settle()
+    shop.weir.stop()
+    insert((16, 16), (17, 17), (18, 18))
+    shop.source("flush binary logs")
+    shop.run()
+    shop.settle()
+    assert shop.ids("items", "c") == [14, 15, 16, 17, 18]
+
+
 main()

@@ -34,6 +34,18 @@ stream_start start_of(const task_state& task) {
             .is_mariadb = task.facts.is_mariadb};
 }
 
+// MariaDB may repeat a GTID unless gtid_strict_mode is on, and would resume at any occurrence. So
+// the place decides, unless the server must skip later transactions that another one has delivered.
+result<bool> resumes_by_gtid(const task_state& task, const stream_start& start) {
+    const auto& from = start.from;
+    if (!start.by_gtid || !start.is_mariadb || task.stored.server != task.facts.identity() ||
+        !task.facts.has_file(from.file) || from.offset > UINT32_MAX)
+        return start.by_gtid;
+    const auto gtids = read_gtids_at(*task.server, from.file, from.offset);
+    if (!gtids && gtids.error().kind == error_kind::temporary) return pass(gtids);
+    return !gtids || *gtids != from.gtids;
+}
+
 }  // namespace
 
 result<std::unique_ptr<stream_run>> stream_run::open(const tools& with) {
@@ -42,10 +54,11 @@ result<std::unique_ptr<stream_run>> stream_run::open(const tools& with) {
     if (auto done = task.has_moved ? report_late_changes(task, with.log) : result<>(); !done)
         return pass(done);
     task.has_moved = false;
-    auto server = task.open_session();
+    const auto by_gtid = resumes_by_gtid(task, start);
+    auto server = by_gtid ? task.open_session() : pass(by_gtid);
     if (!server) return pass(server);
     auto feed = binlog_feed::open(std::move(*server), {.from = start.from,
-                                                       .by_gtid = start.by_gtid,
+                                                       .by_gtid = *by_gtid,
                                                        .server_id = reader_id(task.settings),
                                                        .needs_exact_gtids = !start.prefers_places});
     if (!feed) return pass(feed);
