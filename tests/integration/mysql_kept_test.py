@@ -276,4 +276,21 @@ def a_stricter_rule_misses_the_rows_that_a_sink_keeps(shop):
     problem(shop, "copy", "column s .* may keep their clear values")
 
 
+@scenario
+def a_later_mask_misses_the_names_that_the_backlog_removes(shop):
+    names = "renamed", "altered", "dropped"
+    shop.source(ITEMS)
+    for each in names:
+        shop.source(f"create table {each} like items; insert into {each} select * from items")
+    shop.start_copy(*names)
+    shop.settle()
+    shop.weir.stop()
+    shop.source("""rename table renamed to goods; alter table altered rename column s to t;
+        drop table dropped; alter table items add z int""")
+    shop.capture["columns.mask"] = ["shop.*.s"]
+    shop.run()
+    shop.reports(*(f"shop.{each}, but the table or a column was renamed" for each in names))
+    assert "shop.items" not in shop.source_problems()
+
+
 main()

@@ -747,4 +747,14 @@ def a_mask_follows_names_that_begin_with_a_dot(shop):
     shop.expect("select address from shop.users", "****")
 
 
+@scenario
+def a_new_column_with_a_former_name_of_a_hidden_one(shop):
+    start_masked(shop)
+    shop.source(f"alter table users {RENAME}; alter table users rename column address to email")
+    shop.settle()
+    assert not shop.source_problems()
+    shop.source("alter table users add address varchar(9) default 'street'")
+    shop.reports("the new column address of table shop.users is hidden")
+
+
 main()

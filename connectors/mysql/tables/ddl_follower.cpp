@@ -64,6 +64,25 @@ bool leave_engine(const task_state& task, table_state& table, const std::string&
     return may_differ(task, former) || statement_place(task) < table.ignored_repair_end;
 }
 
+// A name keeps the rules that it has inherited, because its next column often gets the same values.
+void note_reused_names(task_state& task, const table_state& table, const statement& parsed) {
+    if (table.rules.column_aliases.empty()) return;
+    const auto& rules = task.settings.events.columns;
+    const table_state plain = {.name = table.name,
+                               .rules = {.table_aliases = table.rules.table_aliases}};
+    const auto check = [&](const std::string& name, std::uint32_t expected) {
+        if (shown_of(rules, table, name) >= std::min(expected, shown_of(rules, plain, name)))
+            return;
+        task.note_doubt("the new column " + name + " of table " + table.name.text() +
+                        " is hidden, because an earlier column of its name was");
+    };
+    for (const auto& each : parsed.added_columns) {
+        if (!table.numbers.contains(base::lower(each))) check(each, all_characters);
+    }
+    for (const auto& [former, name] : parsed.renamed_columns)
+        check(name, shown_of(rules, table, former));
+}
+
 // The catalog may be ahead of a logged query, so the hidden columns of other tables count too.
 table_definition possible_columns(const task_state& task, const statement& parsed) {
     table_definition out;
@@ -382,7 +401,8 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
                 note_clear_values(*captured, former, {next.database, next.table, now});
         }
         events_.kept().check_column_renames(*captured, parsed);
-        events_.masks().note_renames(*captured, parsed);
+        events_.masks().note_alter(*captured, parsed);
+        note_reused_names(task_, *captured, parsed);
     }
     // pt-online-schema-change creates its table without LIKE.
     if (const auto* known = task_.tables.find_known(name);

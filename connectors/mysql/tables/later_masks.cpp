@@ -53,7 +53,10 @@ void later_masks::follow_options(table_state& table) const {
     }
 }
 
-void later_masks::note_renames(table_state& table, const statement& parsed) const {
+void later_masks::note_alter(table_state& table, const statement& parsed) const {
+    const auto is_rename = [](const auto& each) { return each.first != each.second; };
+    if (!parsed.dropped_columns.empty() || std::ranges::any_of(parsed.renamed_columns, is_rename))
+        note_lost_name(table);
     if (!table.topic.has_records && !table.topic.was_truncated) return;
     auto& renamed = table.masks.renamed_columns;
     const auto add = [&](const std::string& name) {
@@ -65,9 +68,19 @@ void later_masks::note_renames(table_state& table, const statement& parsed) cons
     // MODIFY gives a column the statement's spelling.
     for (const auto& each : table.definition.value_or(table_definition()).columns) {
         if (base::contains_in_any_case(parsed.modified_columns, each.name) &&
-            std::ranges::count(parsed.modified_columns, each.name) == 0)
+            std::ranges::count(parsed.modified_columns, each.name) == 0) {
             add(each.name);
+            note_lost_name(table);
+        }
     }
+}
+
+void later_masks::note_lost_name(const table_state& table) const {
+    if (!table.masks.is_unread) return;
+    task_.note_doubt(
+        "an edit may hide a column of table " + table.name.text() +
+        ", but the table or a column was renamed or dropped before the source had read "
+        "it again; drop that name from the copies that keep its clear values");
 }
 
 // The read cannot overwrite the rows that the statement has removed from the table.

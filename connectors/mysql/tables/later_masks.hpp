@@ -15,7 +15,9 @@ class later_masks {
     void note_steps(table_state& table) const;
     // The options differ from those of the table's records.
     void follow_options(table_state& table) const;
-    void note_renames(table_state& table, const statement& parsed) const;
+    void note_alter(table_state& table, const statement& parsed) const;
+    // The table or a column is renamed or dropped.
+    void note_lost_name(const table_state& table) const;
     // The options have left out a TRUNCATE.
     void note_skipped_truncate(const table_state& table) const;
     // A row has had data::masked_header.

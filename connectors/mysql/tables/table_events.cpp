@@ -335,6 +335,7 @@ void table_events::remove(table_state& table, std::string_view cause) {
     if (!cause.empty() && table.definition &&
         task_.settings.events.format == cdc::event_format::exact)
         write_definition(table, removal_json(table, cause), false);
+    if (!cause.empty()) later_masks_.note_lost_name(table);
     table.is_present = false;
     table.is_dropped = !cause.empty();
     table.relation.reset();
