@@ -4,6 +4,7 @@
 #include <ranges>
 
 #include "base/text/ascii.hpp"
+#include "base/text/unicode_case.hpp"
 #include "base/text/utf8.hpp"
 #include "connectors/mysql/model/engine.hpp"
 #include "connectors/mysql/server/catalog.hpp"
@@ -65,22 +66,24 @@ bool leave_engine(const task_state& task, table_state& table, const std::string&
 }
 
 // A name keeps the rules that it has inherited, because its next column often gets the same values.
-void note_reused_names(task_state& task, const table_state& table, const statement& parsed) {
+// `expected` is what the rules showed of that column before.
+void note_reused_name(task_state& task, const table_state& table, const std::string& name,
+                      std::uint32_t expected = all_characters) {
     if (table.rules.column_aliases.empty()) return;
     const auto& rules = task.settings.events.columns;
     const table_state plain = {.name = table.name,
                                .rules = {.table_aliases = table.rules.table_aliases}};
-    const auto check = [&](const std::string& name, std::uint32_t expected) {
-        if (shown_of(rules, table, name) >= std::min(expected, shown_of(rules, plain, name)))
-            return;
-        task.note_doubt("the new column " + name + " of table " + table.name.text() +
-                        " is hidden, because an earlier column of its name was");
-    };
+    if (shown_of(rules, table, name) >= std::min(expected, shown_of(rules, plain, name))) return;
+    task.note_doubt("a new column " + name + " of table " + table.name.text() +
+                    " is hidden, because an earlier column of its name was");
+}
+
+void note_reused_names(task_state& task, const table_state& table, const statement& parsed) {
     for (const auto& each : parsed.added_columns) {
-        if (!table.numbers.contains(base::lower(each))) check(each, all_characters);
+        if (!table.numbers.contains(base::lower(each))) note_reused_name(task, table, each);
     }
     for (const auto& [former, name] : parsed.renamed_columns)
-        check(name, shown_of(rules, table, former));
+        note_reused_name(task, table, name, shown_of(task.settings.events.columns, table, former));
 }
 
 // The catalog may be ahead of a logged query, so the hidden columns of other tables count too.
@@ -309,6 +312,11 @@ void ddl_follower::hide_copied_columns(table_state& table, const table_definitio
 // A new table may be the restored copy of another one, or may only have the name of such a copy.
 void ddl_follower::note_kept_rules(const table_state& table) {
     if (!has_own_rules(table)) return;
+    // A column that was hidden until now is expected to stay so.
+    const auto hidden = std::views::keys(table.rules.hidden_columns);
+    for (const auto& each : std::views::keys(table.rules.column_aliases)) {
+        if (!base::contains_in_any_case(hidden, each)) note_reused_name(task_, table, each);
+    }
     for (const auto& each : table.rules.table_aliases) {
         if (task_.tables.find(each) == nullptr) continue;
         task_.note_doubt("the new table " + table.name.text() + " gets the column rules of " +
