@@ -4,6 +4,7 @@ import json
 import os
 import shutil
 import signal
+import struct
 import tempfile
 import time
 import urllib.error
@@ -576,6 +577,53 @@ def a_repeated_gtid_neither_skips_nor_repeats_changes(shop):
     shop.run()
     shop.settle()
     assert shop.ids("items", "c") == [14, 15, 16, 17, 18]
+
+
+def crash_within_an_event(shop):
+    """Leaves the start of an event at the end of the binlog, as a crash during a write does."""
+    server = shop.server
+    file, start = server.sql("show master status")[0][:2]
+    shop.source.close()
+    server.kill()
+    with open(f"{server.directory}/data/{file}", "ab") as binlog:
+        binlog.write(struct.pack("<IBIIIH", 0, 23, 1, 1000, start + 1000, 0) + bytes(100))
+    server.start()
+
+
+@full_scenario
+@only_on("mariadb")
+def a_torn_end_of_a_binlog_file_is_no_gap(shop):
+    shop.use_own_server("--binlog-checksum=NONE")
+    shop.source(ITEMS)
+    shop.start_copy("items")
+    crash_within_an_event(shop)
+    shop.apply("items", "insert into items(id) values (4)")
+    shop.weir.stop()
+    shop.source("insert into items(id) values (5)")
+    shop.source("xa start 'x'; insert into items(id) values (6); xa end 'x'; xa prepare 'x'")
+    crash_within_an_event(shop)
+    shop.run()
+    shop.settle()
+    shop.restart()
+    shop.source("xa commit 'x'")
+    shop.settle()
+    assert shop.ids("items") == [1, 2, 3, 4, 5, 6] and not shop.source_problems()
+
+
+@full_scenario
+@only_on("mariadb")
+def a_file_that_was_cut_within_its_transactions_is_a_gap(shop):
+    server = shop.use_own_server()
+    shop.source(ITEMS)
+    shop.start_copy("items")
+    shop.settle()
+    shop.weir.stop()
+    shop.source("insert into items(id) values (4)")
+    file, end = server.sql("show master status")[0][:2]
+    shop.source("flush binary logs; insert into items(id) values (5)")
+    os.truncate(f"{server.directory}/data/{file}", end - 5)
+    shop.run()
+    shop.stops("changes are missing")
 
 
 main()

@@ -97,6 +97,9 @@ class assembler {
     // Takes an event as the server sends it. Must not be called while committed() is not null.
     result<> add(std::string_view bytes);
 
+    // The first event of a connection always has a checksum.
+    void expect_new_connection() { has_checksums_ = true; }
+
     const transaction* committed() const { return is_committed_ ? &current_.facts : nullptr; }
     // Its table maps and row events, each with its offset; nothing after the last.
     result<std::optional<cdc::logged_message>> next_event();

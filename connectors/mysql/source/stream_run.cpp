@@ -86,6 +86,30 @@ assembler::callbacks stream_run::callbacks() {
                 }};
 }
 
+void stream_run::wake() {
+    const std::scoped_lock lock(feed_mutex_);
+    feed_->wake();
+}
+
+// After a crash, MariaDB keeps the part of a transaction that it was writing, and ends a stream
+// there. A request by GTID begins in the next file, unless transactions are missing before it.
+result<> stream_run::skip_torn_tail(const error& failure) {
+    const bool is_torn = task_.facts.is_mariadb && failure.kind == error_kind::gap &&
+                         failure.text.contains("truncated in the middle of event");
+    const auto file = stream_.place().file;
+    if (!is_torn || !task_.stored.by_gtid || std::exchange(torn_file_, file) == file)
+        return std::unexpected(failure);
+    auto server = task_.open_session();
+    if (!server) return pass(server);
+    auto feed = binlog_feed::open(
+        std::move(*server), {.from = stream_.cursor(), .server_id = reader_id(task_.settings)});
+    if (!feed) return pass(feed);
+    stream_.expect_new_connection();
+    const std::scoped_lock lock(feed_mutex_);
+    feed_.swap(*feed);
+    return {};
+}
+
 // If a reset binlog has the same name, the server waits in silence until it has grown as long.
 result<> stream_run::watch_end() {
     const auto end = read_binlog_end(*task_.server);
@@ -234,7 +258,7 @@ result<> stream_run::fill(milliseconds timeout) {
             task_.now_us = base::wall_us();
             end_us = task_.now_us + fill_us_max;
         }
-        if (!bytes) return pass(bytes);
+        if (!bytes) return skip_torn_tail(bytes.error());
         if (bytes->empty()) {
             is_drained_ = feed_->queued_bytes() == 0;
             break;

@@ -1,6 +1,8 @@
 // stream_run: what lasts as long as one connection: the binlog, its transactions and the reads.
 #pragma once
 
+#include <mutex>
+
 #include "connectors/mysql/server/binlog_feed.hpp"
 #include "connectors/mysql/source/change_writer.hpp"
 
@@ -34,10 +36,11 @@ class stream_run {
     const table_state* reading() const { return reads_.reading(); }
     std::size_t queued_bytes() const { return feed_->queued_bytes(); }
     // Any thread may call it.
-    void wake() { feed_->wake(); }
+    void wake();
 
   private:
     assembler::callbacks callbacks();
+    result<> skip_torn_tail(const error& failure);
     result<> watch_end();
     result<> watch_flushing();
     result<> watch_gtids();
@@ -50,6 +53,7 @@ class stream_run {
 
     task_state& task_;
     table_events& events_;
+    std::mutex feed_mutex_;  // for wake() against a new feed
     std::unique_ptr<binlog_feed> feed_;
     cascade_watch cascades_;
     table_binder binder_;
@@ -58,6 +62,7 @@ class stream_run {
     change_writer changes_;
     std::optional<low_mark> executed_;  // the stream must have these GTIDs at this place
     std::set<std::uint32_t> origins_;   // the server ids of the transactions so far
+    std::uint32_t torn_file_ = 0;       // the last one whose tail was skipped
     bool is_drained_ = false;
     std::int64_t watched_us_ = 0;
     std::int64_t tables_watched_us_ = 0;
