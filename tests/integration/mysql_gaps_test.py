@@ -4,7 +4,6 @@ import json
 import os
 import shutil
 import signal
-import struct
 import tempfile
 import time
 import urllib.error
@@ -579,29 +578,20 @@ def a_repeated_gtid_neither_skips_nor_repeats_changes(shop):
     assert shop.ids("items", "c") == [14, 15, 16, 17, 18]
 
 
-def crash_within_an_event(shop):
-    """Leaves the start of an event at the end of the binlog, as a crash during a write does."""
-    server = shop.server
-    file, start = server.sql("show master status")[0][:2]
-    shop.source.close()
-    server.kill()
-    with open(f"{server.directory}/data/{file}", "ab") as binlog:
-        binlog.write(struct.pack("<IBIIIH", 0, 23, 1, 1000, start + 1000, 0) + bytes(100))
-    server.start()
-
-
 @full_scenario
 @only_on("mariadb")
 def a_torn_end_of_a_binlog_file_is_no_gap(shop):
     shop.use_own_server("--binlog-checksum=NONE")
     shop.source(ITEMS)
     shop.start_copy("items")
-    crash_within_an_event(shop)
+    shop.source.close()
+    shop.server.crash_within_an_event()
     shop.apply("items", "insert into items(id) values (4)")
     shop.weir.stop()
     shop.source("insert into items(id) values (5)")
     shop.source("xa start 'x'; insert into items(id) values (6); xa end 'x'; xa prepare 'x'")
-    crash_within_an_event(shop)
+    shop.source.close()
+    shop.server.crash_within_an_event()
     shop.run()
     shop.settle()
     shop.restart()
@@ -624,6 +614,27 @@ def a_file_that_was_cut_within_its_transactions_is_a_gap(shop):
     os.truncate(f"{server.directory}/data/{file}", end - 5)
     shop.run()
     shop.stops("changes are missing")
+
+
+@full_scenario
+@only_on("mariadb")
+def a_crash_without_sync_binlog_is_a_problem(shop):
+    server = shop.use_own_server("--innodb-flush-log-at-trx-commit=1")
+    shop.source(ITEMS)
+    shop.start_copy("items")
+    shop.source.close()
+    server.shut_down()
+    server.start()
+    shop.settle()
+    assert not shop.source_problems()
+    shop.weir.stop()
+    file, end = server.sql("show master status")[0][:2]
+    server.sql("insert into shop.items(id) values (4)")
+    server.kill()
+    os.truncate(f"{server.directory}/data/{file}", end)
+    server.start()
+    shop.run()
+    shop.reports("sync_binlog is not 1")
 
 
 main()

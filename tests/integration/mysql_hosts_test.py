@@ -466,4 +466,23 @@ def a_record_key_is_checked_again_after_a_failover(shop):
     shop.expect("select id from shop.t", 1)
 
 
+@scenario
+@only_on("mariadb")
+def a_late_transaction_before_a_torn_binlog_is_a_problem(shop):
+    primary, replica = create_pair(shop)
+    shop.capture = {"dsn": primary.dsn(replica)}
+    shop.start_copy("items")
+    replica.catch_up(primary)
+    replica.sql("set gtid_domain_id = 9; update shop.items set n = 100 where id = 1; stop replica")
+    replica.crash_within_an_event()
+    replica.sql("set global read_only = 1; start replica")
+    shop.apply("items", "update items set n = 200 where id = 1")
+    shop.until(lambda: replica.sql("select n from shop.items where id = 1") == [(200,)],
+               "the replica has the update")
+    primary.kill()
+    replica.promote()
+    shop.use(replica)
+    shop.reports("shop.items may have outdated rows")
+
+
 main()

@@ -754,11 +754,11 @@ def a_new_column_with_a_former_name_of_a_hidden_one(shop):
     shop.settle()
     assert not shop.source_problems()
     shop.source("alter table users add address varchar(9) default 'street'")
-    shop.reports("a new column address of table shop.users is hidden")
+    shop.reports("any new column address of table shop.users is hidden")
     shop.source("""alter table users rename column email to mail;
         alter table users rename column mail to email; insert into users(id) values (2);
         drop table users; create table users(id int primary key, mail text)""")
-    shop.reports("a new column mail of table shop.users is hidden")
+    shop.reports("any new column mail of table shop.users is hidden")
 
 
 main()

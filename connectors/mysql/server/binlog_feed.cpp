@@ -73,6 +73,12 @@ result<> request_binlog(session& server, const binlog_request& request) {
     return server.request_binlog(sends_set, bytes);
 }
 
+bool is_torn_tail(const error& failure) {
+    return failure.code == server_code::binlog_unreadable &&
+           (failure.text.contains("truncated in the middle of event") ||
+            failure.text.contains("bogus data in log event"));
+}
+
 result<std::uint32_t> read_file_time(session& server, const std::string& file) {
     const auto asked = request_binlog(
         server, {.from = {{}, file, first_event_offset}, .by_gtid = false, .waits = false});

@@ -19,6 +19,9 @@ struct binlog_request {
     bool needs_exact_gtids = false;  // otherwise MariaDB continues at any later GTID that it has
 };
 result<> request_binlog(session& server, const binlog_request& request);
+// Whether the stream has ended at an incomplete event. After a crash, MariaDB keeps the part of a
+// transaction that it was writing.
+bool is_torn_tail(const error& failure);
 // The second in which a file of the binlog was created. The session is of no further use.
 result<std::uint32_t> read_file_time(session& server, const std::string& file);
 // Fails with a gap if MySQL has logged a transaction without a GTID after this point, before any

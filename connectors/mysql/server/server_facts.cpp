@@ -208,6 +208,11 @@ result<std::set<std::string>> read_prepared_xids(session& server) {
     return out;
 }
 
+const binlog_file* server_facts::file_after(std::string_view name) const {
+    const auto found = std::ranges::find(files, name, &binlog_file::name);
+    return files.end() - found > 1 ? &found[1] : nullptr;
+}
+
 result<gtid_set> read_gtids_at(session& server, const std::string& file, std::uint64_t offset) {
     const auto call = "BINLOG_GTID_POS(" + quoted_text(file) + ", " + std::to_string(offset) + ")";
     const auto rows = server.query("SELECT COALESCE(" + call + ", '?')");

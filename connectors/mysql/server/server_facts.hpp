@@ -42,6 +42,15 @@ struct server_facts {
     bool logs_cascades() const {
         return variable("innodb_native_foreign_keys") == "OFF" && !replica.is_replica;
     }
+    // Null if the file is the last one, or unknown.
+    const binlog_file* file_after(std::string_view name) const;
+    // Whether a crash of the machine can leave commits only in InnoDB, and no GTID shows that. If
+    // InnoDB does not sync its commits either, the operator has given up such crashes.
+    bool may_lose_logged_commits() const {
+        const auto flushing = variable("innodb_flush_log_at_trx_commit");
+        return (is_mariadb || !has_gtids()) && variable("sync_binlog") != "1" &&
+               (flushing == "1" || flushing == "3");
+    }
     bool flushes_lazily() const { return variable("innodb_flush_log_at_trx_commit") == "0"; }
     bool is_galera() const { return variable("wsrep_on") == "ON"; }
     bool has_transactions_of(const server_facts& other) const {

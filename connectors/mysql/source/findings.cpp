@@ -417,7 +417,7 @@ std::vector<finding> setting_findings(const server_facts& facts, const source_se
     check.require(warning, "binlog_row_value_options", "''",
                   "the binlog may omit what a trigger changes in a JSON value");
     check.require(warning, "sync_binlog", "1",
-                  "a crash of the server's machine can lose transactions that Weir has delivered");
+                  "a crash of the server's machine can remove transactions from the binlog");
     // MariaDB's 3 flushes each commit too.
     if (facts.variable("innodb_flush_log_at_trx_commit") != "3")
         check.require(warning, "innodb_flush_log_at_trx_commit", "1",

@@ -88,6 +88,7 @@ class order_scan {
         for (auto file = first.file; stream.place() < task_.facts.end.place();) {
             if (task_.is_stopping) return fail("the task is stopping", error_kind::temporary);
             const auto bytes = (*server)->next_event();
+            if (!bytes && is_torn_tail(bytes.error())) return read_after(file);
             if (!bytes) return pass(bytes);
             if (bytes->empty()) break;
             if (auto added = stream.add(*bytes); !added) return added;
@@ -102,6 +103,16 @@ class order_scan {
             if (before->contains(delivered_)) break;
         }
         return {};
+    }
+
+    result<> read_after(const std::string& torn_file) {
+        written_.clear();
+        const auto* next = task_.facts.file_after(torn_file);
+        if (next == nullptr) return {};
+        const auto before = read_gtids_before(*task_.server, next->name);
+        if (!before) return pass(before);
+        return before->contains(delivered_) ? result<>()
+                                            : read_from({{}, next->name, first_event_offset});
     }
 
     void follow(const transaction& committed) {

@@ -127,14 +127,20 @@ result<> opening::note_server_change() {
         captured_, [&](const auto& each) { return has_engine(task_, each, is_memory_engine); });
     const bool has_crash_prone_table = std::ranges::any_of(
         captured_, [&](const auto& each) { return is_crash_prone(task_, each); });
-    if (!has_memory_table && !has_crash_prone_table) return {};
+    const bool may_lose_commits = task_.facts.may_lose_logged_commits();
+    if (!has_memory_table && !has_crash_prone_table && !may_lose_commits) return {};
     const auto started = read_start_time(*task_.server);
     if (!started) return pass(started);
     may_have_restarted_ = *started >= stored.reached->file_time;
-    if (!may_have_restarted_ || !has_crash_prone_table) return {};
+    if (!may_have_restarted_ || !(has_crash_prone_table || may_lose_commits)) return {};
     const auto has_crashed = may_have_crashed(*task_.server, task_.facts, *stored.reached);
     if (!has_crashed) return pass(has_crashed);
     may_have_crashed_ = *has_crashed;
+    if (may_have_crashed_ && may_lose_commits)
+        task_.note_doubt(
+            "the server may have crashed, and sync_binlog is not 1. If its machine has crashed "
+            "too, the binlog may lack committed changes; `weir verify` shows whether the topics "
+            "do");
     return {};
 }
 

@@ -36,11 +36,11 @@ stream_start start_of(const task_state& task) {
 
 // MariaDB may repeat a GTID unless gtid_strict_mode is on, and would resume at any occurrence. So
 // the place decides, unless the server must skip later transactions that another one has delivered.
-result<bool> resumes_by_gtid(const task_state& task, const stream_start& start) {
-    const auto& from = start.from;
-    if (!start.by_gtid || !start.is_mariadb || task.stored.server != task.facts.identity() ||
-        !task.facts.has_file(from.file) || from.offset > UINT32_MAX)
-        return start.by_gtid;
+result<bool> resumes_by_gtid(const task_state& task, const binlog_point& from) {
+    const auto& facts = task.facts;
+    if (!task.stored.by_gtid || !facts.is_mariadb || task.stored.server != facts.identity() ||
+        !facts.has_file(from.file) || from.offset > UINT32_MAX)
+        return task.stored.by_gtid;
     const auto gtids = read_gtids_at(*task.server, from.file, from.offset);
     if (!gtids && gtids.error().kind == error_kind::temporary) return pass(gtids);
     return !gtids || *gtids != from.gtids;
@@ -54,7 +54,7 @@ result<std::unique_ptr<stream_run>> stream_run::open(const tools& with) {
     if (auto done = task.has_moved ? report_late_changes(task, with.log) : result<>(); !done)
         return pass(done);
     task.has_moved = false;
-    const auto by_gtid = resumes_by_gtid(task, start);
+    const auto by_gtid = resumes_by_gtid(task, start.from);
     auto server = by_gtid ? task.open_session() : pass(by_gtid);
     if (!server) return pass(server);
     auto feed = binlog_feed::open(std::move(*server), {.from = start.from,
@@ -91,18 +91,20 @@ void stream_run::wake() {
     feed_->wake();
 }
 
-// After a crash, MariaDB keeps the part of a transaction that it was writing, and ends a stream
-// there. A request by GTID begins in the next file, unless transactions are missing before it.
+// If transactions are missing before the next file, the request is by GTID and fails again.
 result<> stream_run::skip_torn_tail(const error& failure) {
-    const bool is_torn = task_.facts.is_mariadb && failure.kind == error_kind::gap &&
-                         failure.text.contains("truncated in the middle of event");
+    const auto* next = task_.facts.file_after(stream_.cursor().file);
     const auto file = stream_.place().file;
-    if (!is_torn || !task_.stored.by_gtid || std::exchange(torn_file_, file) == file)
+    if (!task_.facts.is_mariadb || !is_torn_tail(failure) || !task_.stored.by_gtid ||
+        next == nullptr || std::exchange(torn_file_, file) == file)
         return std::unexpected(failure);
-    auto server = task_.open_session();
+    const binlog_point from = {stream_.cursor().gtids, next->name, first_event_offset};
+    const auto by_gtid = resumes_by_gtid(task_, from);
+    auto server = by_gtid ? task_.open_session() : pass(by_gtid);
     if (!server) return pass(server);
     auto feed = binlog_feed::open(
-        std::move(*server), {.from = stream_.cursor(), .server_id = reader_id(task_.settings)});
+        std::move(*server),
+        {.from = from, .by_gtid = *by_gtid, .server_id = reader_id(task_.settings)});
     if (!feed) return pass(feed);
     stream_.expect_new_connection();
     const std::scoped_lock lock(feed_mutex_);

@@ -74,7 +74,7 @@ void note_reused_name(task_state& task, const table_state& table, const std::str
     const table_state plain = {.name = table.name,
                                .rules = {.table_aliases = table.rules.table_aliases}};
     if (shown_of(rules, table, name) >= std::min(expected, shown_of(rules, plain, name))) return;
-    task.note_doubt("a new column " + name + " of table " + table.name.text() +
+    task.note_doubt("any new column " + name + " of table " + table.name.text() +
                     " is hidden, because an earlier column of its name was");
 }
 
