@@ -170,9 +170,12 @@ constexpr std::string_view harmless_clauses =
 
 // Table options need no commas between them.
 std::string find_engine(token_reader tokens) {
-    if (!tokens.find("engine ,") || !tokens.accept("engine")) return "";
-    tokens.accept("=");
-    return base::lower(tokens.peek().text);
+    std::string last;
+    while (tokens.find("engine ,") && tokens.accept("engine")) {
+        tokens.accept("=");
+        last = base::lower(tokens.take().text);
+    }
+    return last;
 }
 
 // ALTER COLUMN may set or drop a default.

@@ -18,6 +18,15 @@ bool is_word_letter(char letter) {
            static_cast<unsigned char>(letter) >= 0x80;
 }
 
+// A space or a control character must follow the dashes. Those of Latin-1 are U+0080 to U+00A0.
+bool begins_dash_comment(std::string_view text) {
+    if (!text.starts_with("--")) return false;
+    const auto byte = [&](std::size_t at) {
+        return at < text.size() ? static_cast<unsigned char>(text[at]) : 0;
+    };
+    return byte(2) <= ' ' || byte(2) == 0x7f || (byte(2) == 0xc2 && byte(3) <= 0xa0);
+}
+
 char unescaped(char letter) {
     constexpr std::pair<char, char> escapes[] = {{'0', '\0'}, {'n', '\n'}, {'r', '\r'},
                                                  {'t', '\t'}, {'b', '\b'}, {'Z', '\x1a'}};
@@ -37,8 +46,6 @@ void token_reader::skip_comments() {
         rest_.remove_prefix(at == rest_.npos ? rest_.size() : at + end.size());
     };
     while (!rest_.empty()) {
-        const bool has_dashes = rest_.starts_with("--") &&
-                                (rest_.size() == 2 || static_cast<unsigned char>(rest_[2]) <= ' ');
         if (static_cast<unsigned char>(rest_.front()) <= ' ') {
             rest_.remove_prefix(1);
         } else if (syntax_.is_converted && rest_.starts_with(no_break_space)) {
@@ -54,7 +61,7 @@ void token_reader::skip_comments() {
             is_in_comment_ = false;
         } else if (rest_.starts_with("/*")) {
             skip_past("*/", 2);
-        } else if (has_dashes || rest_.front() == '#') {
+        } else if (begins_dash_comment(rest_) || rest_.front() == '#') {
             skip_past("\n", 1);
         } else {
             return;

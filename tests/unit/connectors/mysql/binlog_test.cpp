@@ -109,6 +109,7 @@ TEST(mysql_statement, names_its_tables_in_any_spelling) {
     EXPECT_EQ(names_in("update a x join b on f(x.i) = b.i, c set x.n = (select 1 from d)"),
               "db.a db.b db.c");
     EXPECT_EQ(names_in("ANALYZE FORMAT=JSON UPDATE history h SET n = 1"), "db.history");
+    EXPECT_EQ(names_in("--\u00a0a\n--\x7f'\ntruncate d.t"), "d.t");
     EXPECT_EQ(names_in("truncate [a].[b c]", 1024), "a.b c");
     EXPECT_EQ(names_in("alter table .t add n int"), "db.t");
     EXPECT_EQ(parsed("/*M!100100 truncate t */").is, verb::truncate);
@@ -172,7 +173,8 @@ TEST(mysql_statement, alter_keeps_rows_only_if_that_is_certain) {
             "reorganize partition p into (partition q values in (1))",
             "reorganize partition o, p into (partition q values in (1))",
             "modify id int as (a + 1) stored", "import tablespace", "engine = blackhole",
-            R"(add y int comment 'C:\', add z int default 3)", "comment 'x' engine blackhole"});
+            R"(add y int comment 'C:\', add z int default 3)", "comment 'x' engine blackhole",
+            "engine = innodb engine = blackhole"});
     EXPECT_EQ(parsed("alter ignore table t add unique (a)").effect, row_effect::replaces_rows);
 }
 
