@@ -619,14 +619,17 @@ def a_file_that_was_cut_within_its_transactions_is_a_gap(shop):
 @full_scenario
 @only_on("mariadb")
 def a_crash_without_sync_binlog_is_a_problem(shop):
-    server = shop.use_own_server("--innodb-flush-log-at-trx-commit=1")
-    shop.source(ITEMS)
+    server = shop.use_own_server("--innodb-flush-log-at-trx-commit=1", "--sync-binlog=1")
+    shop.source(ITEMS + "set global sync_binlog = 0")
     shop.start_copy("items")
     shop.source.close()
     server.shut_down()
     server.start()
     shop.settle()
     assert not shop.source_problems()
+    shop.source("set global sync_binlog = 0")
+    shop.restart()
+    shop.settle()
     shop.weir.stop()
     file, end = server.sql("show master status")[0][:2]
     server.sql("insert into shop.items(id) values (4)")
@@ -634,7 +637,7 @@ def a_crash_without_sync_binlog_is_a_problem(shop):
     os.truncate(f"{server.directory}/data/{file}", end)
     server.start()
     shop.run()
-    shop.reports("sync_binlog is not 1")
+    shop.reports("sync_binlog was not 1")
 
 
 main()

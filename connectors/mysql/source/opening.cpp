@@ -100,7 +100,7 @@ result<> opening::connect(const std::optional<error>& gap) {
     auto& stored = task_.stored;
     // MySQL forgets its progress at RESET REPLICA, so the difference must be kept.
     stored.has_unlogged_changes |= has_unlogged_changes(stored, task_.facts);
-    stored.has_flushed_lazily |= task_.facts.flushes_lazily();
+    note_durability(stored, task_.facts);
     if (auto checked = check_findings(); !checked) return checked;
     for (auto* secret : {&stored.origin, &stored.key_salt}) {
         if (secret->empty()) *secret = cdc::random_salt().value_or("");
@@ -127,7 +127,7 @@ result<> opening::note_server_change() {
         captured_, [&](const auto& each) { return has_engine(task_, each, is_memory_engine); });
     const bool has_crash_prone_table = std::ranges::any_of(
         captured_, [&](const auto& each) { return is_crash_prone(task_, each); });
-    const bool may_lose_commits = task_.facts.may_lose_logged_commits();
+    const bool may_lose_commits = stored.has_unsynced_binlog;
     if (!has_memory_table && !has_crash_prone_table && !may_lose_commits) return {};
     const auto started = read_start_time(*task_.server);
     if (!started) return pass(started);
@@ -138,7 +138,7 @@ result<> opening::note_server_change() {
     may_have_crashed_ = *has_crashed;
     if (may_have_crashed_ && may_lose_commits)
         task_.note_doubt(
-            "the server may have crashed, and sync_binlog is not 1. If its machine has crashed "
+            "the server may have crashed while sync_binlog was not 1. If its machine has crashed "
             "too, the binlog may lack committed changes; `weir verify` shows whether the topics "
             "do");
     return {};
@@ -465,7 +465,8 @@ void opening::survey() {
     }
     for (const auto& each : captured_)
         events_.follow_key_problem(task_.tables.entry(each.name));
-    if (may_have_restarted_) stored.has_flushed_lazily = task_.facts.flushes_lazily();
+    if (may_have_restarted_) stored.has_flushed_lazily = stored.has_unsynced_binlog = false;
+    note_durability(stored, task_.facts);
     events_.follow_left_topics();
     stored.has_surveyed = true;
     stored.replaces_rows = is_first_ = starts_over_ = false;

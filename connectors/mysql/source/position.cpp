@@ -99,6 +99,7 @@ bool read_stream(const tree& json, position& into) {
             .last_table_id = number_of<std::uint32_t>(json["last_table"]),
             .stale_tables = names_in(json["stale_tables"]),
             .has_flushed_lazily = json["lazy_flush"].is_true(),
+            .has_unsynced_binlog = json["unsynced_binlog"].is_true(),
             .filter = filter_in(json["filter"]),
             .doubt = std::string(json["doubt"].string()),
             .has_unchecked_rules = json["unchecked_rules"].is_true()};
@@ -346,6 +347,7 @@ std::string offset_of(const position& at) {
                 tree::object({{"event", at.takeover->events}, {"row", at.takeover->rows}}));
     if (!at.stale_tables.empty()) out.set("stale_tables", json_of(at.stale_tables));
     if (at.has_flushed_lazily) out.set("lazy_flush", true);
+    if (at.has_unsynced_binlog) out.set("unsynced_binlog", true);
     if (!at.filter.filter.empty()) out.set("filter", json_of(at.filter));
     if (!at.doubt.empty()) out.set("doubt", at.doubt);
     if (at.has_unchecked_rules) out.set("unchecked_rules", true);

@@ -30,6 +30,7 @@ struct position {
     std::vector<table_name> stale_tables = {};
     // innodb_flush_log_at_trx_commit has been 0 since the server's start.
     bool has_flushed_lazily = false;
+    bool has_unsynced_binlog = false;  // the same for server_facts::may_lose_logged_commits()
     filter_watch filter = {};
     std::string doubt = {};            // why any topic may lack changes
     bool has_unchecked_rules = false;  // it may have missed the rename of a hidden column

@@ -58,6 +58,11 @@ bool has_unlogged_changes(const position& stored, const server_facts& server) {
            (stored.has_unlogged_changes || *stored.unlogged != server.replica.progress);
 }
 
+void note_durability(position& stored, const server_facts& server) {
+    stored.has_flushed_lazily |= server.flushes_lazily();
+    stored.has_unsynced_binlog |= server.may_lose_logged_commits();
+}
+
 void move_to_server(position& stored, const server_facts& server) {
     stored.server = server.identity();
     stored.unlogged = server.unlogged_progress();

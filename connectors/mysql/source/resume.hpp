@@ -30,5 +30,7 @@ bool has_unlogged_changes(const position& stored, const server_facts& server);
 void move_to_server(position& stored, const server_facts& server);
 // For a first start, and after a gap.
 void skip_to(position& stored, binlog_point next, const server_facts& server);
+// Remembers the settings under which a crash would lose changes.
+void note_durability(position& stored, const server_facts& server);
 
 }  // namespace weir::connectors::mysql

@@ -120,11 +120,14 @@ result<> stream_run::watch_end() {
     return fail("the binlog ends before the source's position", error_kind::temporary);
 }
 
-// The setting is often 0 only during a bulk load, and a crash resets it.
+// These settings are often 0 only during a bulk load, and a crash resets them.
 result<> stream_run::watch_flushing() {
-    const auto rows = task_.server->query("SELECT @@global.innodb_flush_log_at_trx_commit");
+    const auto rows =
+        task_.server->query("SELECT @@global.innodb_flush_log_at_trx_commit, @@global.sync_binlog");
     if (!rows) return pass(rows);
-    task_.stored.has_flushed_lazily |= rows->front()[0] == "0";
+    task_.facts.variables["innodb_flush_log_at_trx_commit"] = rows->front()[0];
+    task_.facts.variables["sync_binlog"] = rows->front()[1];
+    note_durability(task_.stored, task_.facts);
     return {};
 }
 
