@@ -1,5 +1,7 @@
 #include "connectors/mysql/server/binlog_feed.hpp"
 
+#include <algorithm>
+
 #include "base/text/ascii.hpp"
 #include "connectors/mysql/binlog/rows.hpp"
 
@@ -120,6 +122,34 @@ result<bool> contradicts_gtids(session& server, const binlog_point& at) {
     // Debezium's set may lack the transaction at the place. A set that lacks the first
     // transaction of this server or domain shows nothing.
     return has(number + 1) || (has(1) && number > 2 && !has(number - 2));
+}
+
+// Only a crash leaves a file that ends with neither a stop nor a rotate event. SHOW BINLOG EVENTS
+// would block MariaDB's commits while it runs.
+result<bool> may_have_crashed(session& server, const server_facts& facts,
+                              const binlog_point& since) {
+    const auto file = std::ranges::find(facts.files, since.file, &binlog_file::name);
+    if (file == facts.files.end()) return true;
+    auto from = since;
+    // The position may follow the stop event.
+    if (from.offset >= file->size || from.offset > UINT32_MAX) from.offset = first_event_offset;
+    const auto asked = request_binlog(server, {.from = from, .by_gtid = false, .waits = false});
+    if (!asked) return pass(asked);
+    bool is_closed = true;
+    for (auto files_left = facts.files.end() - file; files_left > 0;) {
+        const auto bytes = server.next_event();
+        if (!bytes && bytes.error().code != server_code::binlog_unreadable) return pass(bytes);
+        const auto next = bytes ? read_event(*bytes) : std::nullopt;
+        if (!next) return true;
+        if (next->type == event_type::format_description) {
+            if (!std::exchange(is_closed, false)) return true;
+            --files_left;
+        }
+        // The rotate event with which the server announces a file has no time.
+        is_closed |=
+            next->type == event_type::stop || (next->type == event_type::rotate && next->time != 0);
+    }
+    return false;
 }
 
 result<std::unique_ptr<binlog_feed>> binlog_feed::open(std::unique_ptr<session> server,

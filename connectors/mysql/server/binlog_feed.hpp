@@ -7,6 +7,7 @@
 
 #include "connect/cdc/stream/message_queue.hpp"
 #include "connectors/mysql/model/binlog_point.hpp"
+#include "connectors/mysql/server/server_facts.hpp"
 #include "connectors/mysql/server/session.hpp"
 
 namespace weir::connectors::mysql {
@@ -30,6 +31,10 @@ result<> check_anonymous_transactions(session& server, const binlog_point& from)
 // Whether the point's file and offset clearly name another place in the binlog than its GTIDs.
 // The session is of no further use.
 result<bool> contradicts_gtids(session& server, const binlog_point& at);
+// Whether the server may have crashed since it wrote this point. Reads all later files but the
+// last. The session is of no further use.
+result<bool> may_have_crashed(session& server, const server_facts& facts,
+                              const binlog_point& since);
 
 class binlog_feed {
   public:

@@ -231,26 +231,4 @@ result<gtid_set> read_gtids_before(session& server, const std::string& file) {
     return gtid_set::parse(rows->empty() ? "" : rows->front().back()).value_or(gtid_set());
 }
 
-result<bool> may_have_crashed(session& server, const server_facts& facts,
-                              const binlog_point& since) {
-    auto file = std::ranges::find(facts.files, since.file, &binlog_file::name);
-    if (file == facts.files.end()) return true;
-    // Only a crash leaves a file that ends with neither of these two events.
-    for (auto offset = since.offset < file->size ? since.offset : first_event_offset;
-         file + 1 != facts.files.end(); ++file) {
-        bool is_closed = false;
-        const auto done =
-            server.for_each_row("SHOW BINLOG EVENTS IN " + quoted_text(file->name) + " FROM " +
-                                    std::to_string(std::exchange(offset, first_event_offset)),
-                                [&](auto row) {
-                                    is_closed = row[2] == "Stop" || row[2] == "Rotate";
-                                    return true;
-                                });
-        // The statement fails at an event that is torn or exceeds max_allowed_packet.
-        if (!done && done.error().code != server_code::command_failed) return pass(done);
-        if (!done || !is_closed) return true;
-    }
-    return false;
-}
-
 }  // namespace weir::connectors::mysql

@@ -90,9 +90,5 @@ result<std::set<std::string>> read_prepared_xids(session& server);
 result<gtid_set> read_gtids_at(session& server, const std::string& file, std::uint64_t offset);
 // The transactions before this file of the binlog.
 result<gtid_set> read_gtids_before(session& server, const std::string& file);
-// Whether the server may have crashed since it wrote this point. Reads all later files but the
-// last.
-result<bool> may_have_crashed(session& server, const server_facts& facts,
-                              const binlog_point& since);
 
 }  // namespace weir::connectors::mysql

@@ -22,7 +22,6 @@ enum : unsigned {
     table_denied = 1142,
     column_denied = 1143,
     no_such_table = 1146,
-    command_failed = 1220,
     privilege_denied = 1227,
     binlog_unreadable = 1236,
 };

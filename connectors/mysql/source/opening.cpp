@@ -133,7 +133,9 @@ result<> opening::note_server_change() {
     if (!started) return pass(started);
     may_have_restarted_ = *started >= stored.reached->file_time;
     if (!may_have_restarted_ || !(has_crash_prone_table || may_lose_commits)) return {};
-    const auto has_crashed = may_have_crashed(*task_.server, task_.facts, *stored.reached);
+    const auto reader = task_.open_session();
+    const auto has_crashed =
+        reader ? may_have_crashed(**reader, task_.facts, *stored.reached) : pass(reader);
     if (!has_crashed) return pass(has_crashed);
     may_have_crashed_ = *has_crashed;
     if (may_have_crashed_ && may_lose_commits)
