@@ -431,4 +431,43 @@ def an_outdated_update_may_repeat_the_first_cascade(shop):
     shop.equal("items")
 
 
+def misses_a_cascade(shop, tables, backlog):
+    shop.source("""create table p(id int primary key); insert into p values (1), (2);
+        create table c(n int primary key, id int); insert into c values (1, 1);""" + tables)
+    shop.start_copy("c")
+    shop.settle()
+    shop.weir.stop()
+    shop.source(backlog)
+    shop.run()
+    shop.reports("shop.c may have changed without events")
+
+
+@scenario
+@only_on("mariadb")
+def a_passing_key_may_omit_the_columns_of_its_parent(shop):
+    misses_a_cascade(shop, "", """
+        alter table c add constraint f foreign key(id) references p on update cascade;
+        update p set id = 5 where id = 1; alter table c drop foreign key f""")
+
+
+@scenario
+@only_on("mariadb")
+def a_cascade_passes_a_key_in_the_definition_of_a_column(shop):
+    misses_a_cascade(shop, "", """
+        create table m(k int primary key references p(id) on update cascade);
+        insert into m values (1);
+        alter table c add constraint f foreign key(id) references m(k) on update cascade;
+        update p set id = 5 where id = 1; alter table c drop foreign key f; drop table m""")
+
+
+@scenario
+@only_on("mariadb", "8.0", "8.4")
+def a_new_parent_outside_the_capture_has_lost_its_key(shop):
+    shop.capture = {"tables": ["shop.c", "shop.marks"]}
+    misses_a_cascade(shop, """create table m(k int primary key,
+        constraint f foreign key(k) references p(id) on delete cascade); insert into m values (1)
+        """, """alter table c add foreign key(id) references m(k) on delete cascade;
+        delete from p where id = 1; alter table m drop foreign key f""")
+
+
 main()

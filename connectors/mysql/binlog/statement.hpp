@@ -38,6 +38,9 @@ enum class row_effect : std::uint8_t {
     replaces_rows,  // some may be gone, or have other keys
 };
 
+// Among the `parent_columns` of a key whose statement does not name them.
+inline constexpr std::string_view primary_key_columns;
+
 // A foreign key that changes the child's rows.
 struct cascading_key {
     std::string name = {};  // empty if the server has chosen it

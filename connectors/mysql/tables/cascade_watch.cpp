@@ -231,11 +231,32 @@ void cascade_watch::join_stored_keys() {
     report_hidden_cascades();
 }
 
+// Such a table's keys come from the catalog, which may have lost some that the backlog still needs.
+void cascade_watch::check_new_parents(const statement& parsed) {
+    const binlog_place place = {file_number(task_.origin.file), task_.origin.offset};
+    if (task_.facts.logs_cascades() || place >= task_.facts.end.place()) return;
+    for (const auto& each : parsed.foreign_keys) {
+        if (!task_.settings.captures(each.parent)) new_parents_.insert(each.parent);
+    }
+    if (parsed.dropped_constraints.empty() || !new_parents_.contains(parsed.tables.front())) return;
+    std::set<table_name> children;
+    add_descendants(parsed.tables.front(), children);
+    for (const auto& each : children) {
+        if (auto* table = task_.tables.find(each); table != nullptr && table->topic.has_records)
+            events_.note_difference(*table,
+                                    "may have changed without events, by a foreign key of " +
+                                        parsed.tables.front().text() +
+                                        " that was dropped before the source could read it",
+                                    true);
+    }
+}
+
 result<bool> cascade_watch::follow(const statement& parsed) {
     if (parsed.is == verb::truncate) return false;
     const auto version = graph_.version();
     // After a grant, the catalog would no longer show that the table had a key.
     if (!parsed.dropped_constraints.empty()) repair_descendants(parsed.tables.front());
+    check_new_parents(parsed);
     auto names = parsed.tables;
     // The keys of its children follow a renamed table or column.
     const auto add_children = [&](const table_name& parent) {

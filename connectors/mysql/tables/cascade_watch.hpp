@@ -42,6 +42,7 @@ class cascade_watch {
     void follow_unreadable_keys();
     void repair_descendants(const table_name& unreadable);
     void report_hidden_cascades();
+    void check_new_parents(const statement& parsed);
     void store_keys(const table_name& child, std::vector<cascading_key> keys);
     void keep_earlier_keys(const table_name& child);
     void rename_table(const table_name& former, const table_name& name);
@@ -52,7 +53,8 @@ class cascade_watch {
     table_events& events_;
     cascade_graph graph_;
     std::map<table_name, catalog_keys> unsettled_;  // the graph has more keys of these tables
-    bool has_unread_keys_ = true;                   // any table may have `unread_keys`
+    std::set<table_name> new_parents_;  // not captured, and named by a key in the backlog
+    bool has_unread_keys_ = true;       // any table may have `unread_keys`
 };
 
 }  // namespace weir::connectors::mysql

@@ -33,7 +33,8 @@ const std::set<table_name>& cascade_graph::children_of(const table_name& parent)
 void cascade_graph::follow(const table_name& parent, bool is_delete,
                            const std::vector<std::string>* columns, walk& into) const {
     const auto has_changed = [&](const std::string& name) {
-        return columns == nullptr || base::contains_in_any_case(*columns, name);
+        return columns == nullptr || name == primary_key_columns ||
+               base::contains_in_any_case(*columns, name);
     };
     for (const auto& child : children_of(parent)) {
         for (const auto& key : keys_.at(child)) {
@@ -45,7 +46,8 @@ void cascade_graph::follow(const table_name& parent, bool is_delete,
             if (key.parent != parent || !applies || !into.seen.emplace(&key, deletes).second)
                 continue;
             into.effects.push_back({child, key.name});
-            follow(child, deletes, &key.columns, into);
+            // The statement of a key that is part of a column's definition lists no columns.
+            follow(child, deletes, key.columns.empty() ? nullptr : &key.columns, into);
         }
     }
 }
