@@ -292,8 +292,13 @@ def pt_osc_alters_a_table_under_writes(shop):
 
     def write():
         for step in itertools.takewhile(lambda _: not stop.wait(0.01), itertools.count(2)):
-            shop.server.sql(f"""update items set n = n + 1 where id = {3001 - step};
-                delete from items where id = {step}; insert into items(n) values (0)""", "shop")
+            try:
+                shop.server.sql(f"""update items set n = n + 1 where id = {3001 - step};
+                    delete from items where id = {step}; insert into items(n) values (0)""", "shop")
+            except pymysql.OperationalError as error:
+                # The tool's triggers and its copying may lock the same rows in opposite orders.
+                if error.args[0] != pymysql.constants.ER.LOCK_DEADLOCK:
+                    raise
     with ThreadPoolExecutor() as pool:
         writer = pool.submit(write)
         try:
