@@ -460,14 +460,30 @@ def a_cascade_passes_a_key_in_the_definition_of_a_column(shop):
         update p set id = 5 where id = 1; alter table c drop foreign key f; drop table m""")
 
 
-@scenario
-@only_on("mariadb", "8.0", "8.4")
-def a_new_parent_outside_the_capture_has_lost_its_key(shop):
+def misses_a_cascade_through_a_new_parent(shop, last):
     shop.capture = {"tables": ["shop.c", "shop.marks"]}
     misses_a_cascade(shop, """create table m(k int primary key,
         constraint f foreign key(k) references p(id) on delete cascade); insert into m values (1)
-        """, """alter table c add foreign key(id) references m(k) on delete cascade;
-        delete from p where id = 1; alter table m drop foreign key f""")
+        """, """alter table c add constraint g foreign key(id) references m(k) on delete cascade;
+        delete from p where id = 1;""" + last)
+
+
+@scenario
+@only_on("mariadb", "8.0", "8.4")
+def a_new_parent_outside_the_capture_has_lost_its_key(shop):
+    misses_a_cascade_through_a_new_parent(shop, "alter table m drop foreign key f")
+
+
+@scenario
+@only_on("mariadb", "8.0", "8.4")
+def a_new_parent_outside_the_capture_is_dropped(shop):
+    misses_a_cascade_through_a_new_parent(shop, "alter table c drop foreign key g; drop table m")
+
+
+@scenario
+@only_on("mariadb", "8.0", "8.4")
+def the_parent_of_a_new_parent_is_renamed(shop):
+    misses_a_cascade_through_a_new_parent(shop, "rename table p to q")
 
 
 main()

@@ -497,11 +497,7 @@ std::vector<cascading_key> read_cascading_keys(token_reader tokens) {
         auto key = std::exchange(next, {});
         key.parent = tokens.take_table().value_or(table_name());
         key.parent_columns = read_name_list(tokens);
-        if (key.parent_columns.empty()) {
-            // MariaDB takes the names of the child's columns, and MySQL the primary key.
-            key.parent_columns = key.columns;
-            key.parent_columns.emplace_back(primary_key_columns);
-        }
+        if (key.parent_columns.empty()) key.parent_columns.emplace_back(unnamed_columns);
         tokens.skip("match full partial simple");
         while (tokens.accept("on")) {
             const bool is_delete = tokens.is("delete");

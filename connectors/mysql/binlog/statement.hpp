@@ -38,8 +38,8 @@ enum class row_effect : std::uint8_t {
     replaces_rows,  // some may be gone, or have other keys
 };
 
-// Among the `parent_columns` of a key whose statement does not name them.
-inline constexpr std::string_view primary_key_columns;
+// The `parent_columns` of a key whose statement does not name them. It matches any column.
+inline constexpr std::string_view unnamed_columns;
 
 // A foreign key that changes the child's rows.
 struct cascading_key {

@@ -38,9 +38,10 @@ std::vector<std::size_t> indexes_of(const table_definition& table,
                                     const std::vector<std::string>& names) {
     std::vector<std::size_t> out;
     for (const auto& name : names) {
-        if (name == primary_key_columns) out.insert(out.end(), table.key.begin(), table.key.end());
         for (std::size_t index = 0; index < table.columns.size(); ++index) {
-            if (base::equals_in_any_case(table.columns[index].name, name)) out.push_back(index);
+            if (name == unnamed_columns ||
+                base::equals_in_any_case(table.columns[index].name, name))
+                out.push_back(index);
         }
     }
     return out;

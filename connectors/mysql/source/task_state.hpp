@@ -69,9 +69,8 @@ struct task_state {
         else if (!stored.doubt.ends_with(more))
             stored.doubt += more;
     }
-    cdc::change_place place() const {
-        return {.at = lsn_of({file_number(origin.file), origin.offset}), .now_us = now_us};
-    }
+    binlog_place statement_place() const { return {file_number(origin.file), origin.offset}; }
+    cdc::change_place place() const { return {.at = lsn_of(statement_place()), .now_us = now_us}; }
     bool is_batch_full() const {
         return writer->bytes() >= batch_bytes_max ||
                (settings.batch_records_max != 0 &&

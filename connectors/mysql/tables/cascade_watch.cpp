@@ -1,6 +1,7 @@
 #include "connectors/mysql/tables/cascade_watch.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 #include "base/text/ascii.hpp"
 #include "base/text/unicode_case.hpp"
@@ -231,22 +232,44 @@ void cascade_watch::join_stored_keys() {
     report_hidden_cascades();
 }
 
-// Such a table's keys come from the catalog, which may have lost some that the backlog still needs.
-void cascade_watch::check_new_parents(const statement& parsed) {
-    const binlog_place place = {file_number(task_.origin.file), task_.origin.offset};
-    if (task_.facts.logs_cascades() || place >= task_.facts.end.place()) return;
-    for (const auto& each : parsed.foreign_keys) {
-        if (!task_.settings.captures(each.parent)) new_parents_.insert(each.parent);
-    }
-    if (parsed.dropped_constraints.empty() || !new_parents_.contains(parsed.tables.front())) return;
-    std::set<table_name> children;
+// The keys of a parent that is not captured come from the catalog, which may be ahead.
+result<> cascade_watch::note_new_parents(const statement& parsed) {
+    const auto is_outside = [&](const auto& key) { return !task_.settings.captures(key.parent); };
+    if (task_.facts.logs_cascades() || std::ranges::none_of(parsed.foreign_keys, is_outside))
+        return {};
+    const auto end = read_binlog_end(*task_.server);
+    if (!end) return pass(end);
+    std::set<table_name> children = {parsed.tables.front()};
     add_descendants(parsed.tables.front(), children);
     for (const auto& each : children) {
-        if (auto* table = task_.tables.find(each); table != nullptr && table->topic.has_records)
+        if (task_.tables.find(each) != nullptr) uncertain_until_[each] = *end;
+    }
+    return {};
+}
+
+// The statement may have removed or renamed what linked such a parent to its own ancestors.
+void cascade_watch::check_new_parents(const statement& parsed) {
+    const auto place = task_.statement_place();
+    std::erase_if(uncertain_until_, [&](const auto& each) { return each.second <= place; });
+    if (uncertain_until_.empty()) return;
+    const bool unlinks = parsed.is == verb::drop || parsed.is == verb::drop_database ||
+                         parsed.may_replace || !parsed.renames.empty() ||
+                         !parsed.renamed_columns.empty() || !parsed.dropped_constraints.empty();
+    const auto is_outside = [&](const table_name& each) { return !task_.settings.captures(each); };
+    const bool names_outside = parsed.is == verb::drop_database ||
+                               std::ranges::any_of(parsed.tables, is_outside) ||
+                               std::ranges::any_of(std::views::keys(parsed.renames), is_outside);
+    if (!unlinks || !names_outside) return;
+    for (const auto& [name, end] : uncertain_until_) {
+        auto* table = task_.tables.find(name);
+        if (table == nullptr) continue;
+        if (task_.settings.rereads_cascades)
+            task_.tables.add_reread(*table);
+        else if (table->topic.has_records)
             events_.note_difference(*table,
-                                    "may have changed without events, by a foreign key of " +
-                                        parsed.tables.front().text() +
-                                        " that was dropped before the source could read it",
+                                    "may have changed without events, by a cascade through tables "
+                                    "that are not captured and were altered before the source "
+                                    "could read their foreign keys",
                                     true);
     }
 }
@@ -284,6 +307,7 @@ result<bool> cascade_watch::follow(const statement& parsed) {
         if (graph_.is_parent(each.parent)) names.push_back(each.parent);
     }
     if (auto read = read_tables(std::move(names)); !read) return pass(read);
+    if (auto noted = note_new_parents(parsed); !noted) return pass(noted);
     return graph_.version() != version;
 }
 

@@ -42,6 +42,7 @@ class cascade_watch {
     void follow_unreadable_keys();
     void repair_descendants(const table_name& unreadable);
     void report_hidden_cascades();
+    result<> note_new_parents(const statement& parsed);
     void check_new_parents(const statement& parsed);
     void store_keys(const table_name& child, std::vector<cascading_key> keys);
     void keep_earlier_keys(const table_name& child);
@@ -53,8 +54,9 @@ class cascade_watch {
     table_events& events_;
     cascade_graph graph_;
     std::map<table_name, catalog_keys> unsettled_;  // the graph has more keys of these tables
-    std::set<table_name> new_parents_;  // not captured, and named by a key in the backlog
-    bool has_unread_keys_ = true;       // any table may have `unread_keys`
+    // The tables with a new ancestor that is not captured, and the binlog's end at its first read.
+    std::map<table_name, binlog_place> uncertain_until_;
+    bool has_unread_keys_ = true;  // any table may have `unread_keys`
 };
 
 }  // namespace weir::connectors::mysql

@@ -33,7 +33,7 @@ const std::set<table_name>& cascade_graph::children_of(const table_name& parent)
 void cascade_graph::follow(const table_name& parent, bool is_delete,
                            const std::vector<std::string>* columns, walk& into) const {
     const auto has_changed = [&](const std::string& name) {
-        return columns == nullptr || name == primary_key_columns ||
+        return columns == nullptr || name == unnamed_columns ||
                base::contains_in_any_case(*columns, name);
     };
     for (const auto& child : children_of(parent)) {

@@ -47,14 +47,10 @@ void follow_column_names(table_state& table, const statement& parsed) {
     }
 }
 
-binlog_place statement_place(const task_state& task) {
-    return {file_number(task.origin.file), task.origin.offset};
-}
-
 // Whether a table of this engine may have other rows than the binlog shows up to this statement.
 // The source looks for a crash only when it connects, and only for the engines that it knows then.
 bool may_differ(const task_state& task, std::string_view engine) {
-    if (is_reliable_until_crash(engine)) return statement_place(task) < task.facts.end.place();
+    if (is_reliable_until_crash(engine)) return task.statement_place() < task.facts.end.place();
     return engine != "innodb";
 }
 
@@ -62,7 +58,7 @@ bool may_differ(const task_state& task, std::string_view engine) {
 bool leave_engine(const task_state& task, table_state& table, const std::string& next) {
     const auto former = std::exchange(table.engine, next);
     // The catalog was ahead, and the table had another engine at its repair.
-    return may_differ(task, former) || statement_place(task) < table.ignored_repair_end;
+    return may_differ(task, former) || task.statement_place() < table.ignored_repair_end;
 }
 
 // A name keeps the rules that it has inherited, because its next column often gets the same values.
