@@ -224,9 +224,11 @@ void record_router::note_masks(const routed& input) {
         tables_.hidden().note_mask(input.feed, std::string(each));
 }
 
-// Without definitions, only the rows and their headers show how the columns change.
+// Without definitions, only the rows and their headers show how the columns change. A stricter
+// rule for a hidden column shows only in a header even with them.
 void record_router::note_columns(const routed& input, const row_mapping& mapping) {
     auto& feed = input.feed;
+    if (input.record.header_count > 0) note_masks(input);
     if (!feed.outline || feed.outline->is_exact) return;
     const auto topic = host_.input_topic(input.record, input.index);
     if (feed.noted->is_copy) tables_.hidden().note_row(*feed.noted, topic, mapping);
@@ -287,7 +289,6 @@ database_result<void> record_router::add_row(const routed& input, const weir_rec
     if (!found) return std::unexpected(found.error());
     auto& mapping = **found;
     note_columns(input, mapping);
-    if (input.record.header_count > 0) note_masks(input);
     const auto& key = mapping.key();
     const bool is_update = value.op() == 'u' || has_header(input.record, "__debezium.oldkey");
     // After ExtractNewRecordState, a row does not say whether it is an update.

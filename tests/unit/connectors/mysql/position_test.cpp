@@ -189,9 +189,9 @@ TEST(mysql_dsn, takes_several_hosts_and_passwords_as_people_type_them) {
                              "mysql://u:secret@db:0", "mysql://u:secret@", "mysql://u@db?secret=1"})
         EXPECT_FALSE(parse_dsn(each).error().contains("secret")) << each;
     EXPECT_FALSE(parse_dsn("mysql://u@db?ssl-ca="));
-    const auto with_file = parse_dsn("mysql://u:p@ss@db?ssl-ca=/home/me@corp/ca.pem").value();
+    const auto with_file = parse_dsn("mysql://u:p@ss@db?ssl-ca=certs/me@corp/ca.pem").value();
     EXPECT_EQ(with_file.password + " " + with_file.hosts.at(0).host, "p@ss db");
-    EXPECT_EQ(with_file.authority_file, "/home/me@corp/ca.pem");
+    EXPECT_EQ(with_file.authority_file, "certs/me@corp/ca.pem");
 }
 
 TEST(mysql_window, keeps_a_key_until_a_low_mark_has_its_writer) {
