@@ -381,6 +381,8 @@ def a_misspelled_table_is_a_problem_until_it_exists(shop):
     assert "later" not in shop.source_problems()
     shop.source("create table odrers(id int primary key)")
     shop.until(lambda: not shop.source_problems(), "the problem has ended")
+    # The position keeps a dropped table only if its topic has records.
+    shop.apply("odrers", "insert into odrers values (1)")
     shop.source("drop table odrers")
     shop.settle()
     shop.restart()
