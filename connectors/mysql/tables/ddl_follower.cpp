@@ -327,9 +327,10 @@ void ddl_follower::note_clear_values(const table_state& table, const std::string
     const table_state next = {.name = {renamed.schema, renamed.table}};
     if (!table.topic.has_records && !table.topic.was_truncated) return;
     if (shown_of(rules, table, column) <= shown_of(rules, next, renamed.column)) return;
-    task_.note_doubt("a rule hides " + next.name.text() + "." + renamed.column +
-                     ", but earlier records have its values in clear as " + table.name.text() +
-                     "." + column + "; to remove them, delete that topic and reset the source");
+    task_.note_doubt(
+        "a rule hides " + next.name.text() + "." + renamed.column +
+        ", but earlier records have its values in clear as " + table.name.text() + "." + column +
+        "; to remove them, delete that topic, and reset the source and then the topic's readers");
 }
 
 void ddl_follower::vacate(const table_name& name, std::string_view cause) {
