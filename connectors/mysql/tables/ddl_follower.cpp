@@ -325,7 +325,7 @@ void ddl_follower::note_clear_values(const table_state& table, const std::string
                                      const cdc::column_name& renamed) {
     const auto& rules = task_.settings.events.columns;
     const table_state next = {.name = {renamed.schema, renamed.table}};
-    if (!table.topic.has_records && !table.topic.was_truncated) return;
+    if (!table.topic.has_any_records()) return;
     if (shown_of(rules, table, column) <= shown_of(rules, next, renamed.column)) return;
     task_.note_doubt(
         "a rule hides " + next.name.text() + "." + renamed.column +
@@ -528,8 +528,7 @@ void ddl_follower::take_name(const table_name& name, const table_state& former) 
     }
     events_.renew(table, read_kind::definition);
     table.engine = former.engine;
-    table.masks.has_former_name |=
-        former.masks.has_former_name || former.topic.has_records || former.topic.was_truncated;
+    table.masks.has_former_name |= former.masks.has_former_name || former.topic.has_any_records();
     check_origin(table, former, std::move(expected));
     keep_rules(former, name);
     events_.repair(table, row_effect::changes_values, "has come with rows that the binlog lacks");

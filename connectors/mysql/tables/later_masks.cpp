@@ -34,10 +34,10 @@ void later_masks::follow_options(table_state& table) const {
     const auto hidden = newly_hidden_columns(options.columns, table);
     if (hidden.empty() && !has_new_step) return;
 
-    const auto is_renamed = [&](const std::string& name) {
+    const auto may_be_hidden = [&](const std::string& name) {
         return has_new_step || base::contains_in_any_case(hidden, name);
     };
-    if (masks.has_former_name || std::ranges::any_of(masks.renamed_columns, is_renamed))
+    if (masks.has_former_name || std::ranges::any_of(masks.renamed_columns, may_be_hidden))
         task_.note_doubt("an edit may hide a column of table " + table.name.text() +
                          ", but earlier records have its values in clear under a former name of "
                          "the table or column; drop that name from the copies that keep it");
@@ -57,7 +57,7 @@ void later_masks::note_alter(table_state& table, const statement& parsed) const 
     const auto is_rename = [](const auto& each) { return each.first != each.second; };
     if (!parsed.dropped_columns.empty() || std::ranges::any_of(parsed.renamed_columns, is_rename))
         note_lost_name(table);
-    if (!table.topic.has_records && !table.topic.was_truncated) return;
+    if (!table.topic.has_any_records()) return;
     auto& renamed = table.masks.renamed_columns;
     const auto add = [&](const std::string& name) {
         if (!base::contains_in_any_case(renamed, name)) renamed.push_back(name);
@@ -65,8 +65,9 @@ void later_masks::note_alter(table_state& table, const statement& parsed) const 
     for (const auto& [former, name] : parsed.renamed_columns) {
         if (former != name) add(name);
     }
+    if (!table.definition) return;
     // MODIFY gives a column the statement's spelling.
-    for (const auto& each : table.definition.value_or(table_definition()).columns) {
+    for (const auto& each : table.definition->columns) {
         if (base::contains_in_any_case(parsed.modified_columns, each.name) &&
             std::ranges::count(parsed.modified_columns, each.name) == 0) {
             add(each.name);

@@ -246,7 +246,7 @@ void table_events::write_definition(table_state& table, const std::string& json,
 // Unwrapping drops the event too, but without `exact` the next row has a header in its place.
 bool table_events::check_truncate(table_state& table) {
     const auto& options = task_.settings.events;
-    const auto steps = steps_.of_topic(topic_of(describe(table), options));
+    const auto steps = kept_rows_.steps_of(table);
     const bool unwraps = (steps.skipped & cdc::operation_bit('t')) != 0;
     if (steps.filters.empty() && !(unwraps && options.format == cdc::event_format::exact))
         return true;

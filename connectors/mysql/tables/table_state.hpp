@@ -87,11 +87,14 @@ struct topic_state {
     std::uint32_t skipped = 0;                   // the cdc::operation_bit of each that it lacks
     std::string filter_digest = {};              // of the snapshot.filter of the last read
     bool has_skipped_rows = false;               // a repair may have left out rows that it had
-    // The table, or one that it has replaced, has had a primary or unique key.
+    // The source has seen a primary or unique key on this table, or on an earlier one of its name.
     bool had_key = false;
     bool has_unfit_key = false;   // the table has a key_problem()
     std::string difference = {};  // why it differs from the table; continues "table NAME "
     bool has_extra_rows = false;  // only a truncate event removes the difference
+
+    // Also counts the records before a truncate event.
+    bool has_any_records() const { return has_records || was_truncated; }
 };
 
 // The table that an online schema change prepares as a replacement.
@@ -152,9 +155,9 @@ struct table_state {
     }
     // An absent table is stored while it has records, column rules or cascading keys.
     bool is_needed() const {
-        return is_present || topic.has_records || topic.was_truncated ||
-               topic.definition_count > 0 || !rules.hidden_columns.empty() ||
-               !rules.table_aliases.empty() || !foreign_keys.empty();
+        return is_present || topic.has_any_records() || topic.definition_count > 0 ||
+               !rules.hidden_columns.empty() || !rules.table_aliases.empty() ||
+               !foreign_keys.empty();
     }
 };
 

@@ -224,8 +224,8 @@ void record_router::note_masks(const routed& input) {
         tables_.hidden().note_mask(input.feed, std::string(each));
 }
 
-// Without definitions, only the rows and their headers show how the columns change. A stricter
-// rule for a hidden column shows only in a header even with them.
+// Without definitions, only the rows and their headers show how the columns change. Definitions
+// do not show a stricter rule for a hidden column, so note_masks() applies to all formats.
 void record_router::note_columns(const routed& input, const row_mapping& mapping) {
     auto& feed = input.feed;
     if (input.record.header_count > 0) note_masks(input);
