@@ -486,4 +486,59 @@ def the_parent_of_a_new_parent_is_renamed(shop):
     misses_a_cascade_through_a_new_parent(shop, "rename table p to q")
 
 
+@scenario
+@only_on("mariadb", "8.0", "8.4")
+def a_restart_falls_between_a_new_parent_and_its_change(shop):
+    shop.capture = {"tables": ["shop.c", "shop.marks"]}
+    shop.source("""create table p(id int primary key); insert into p values (1);
+        create table m(k int primary key,
+            constraint f foreign key(k) references p(id) on delete cascade);
+        create table c(n int primary key, id int);
+        insert into m values (1); insert into c values (1, 1)""")
+    shop.start_copy("c")
+    shop.settle()
+    shop.weir.stop()
+    shop.source("""alter table c add foreign key(id) references m(k) on delete cascade;
+        insert into c(n) values (2);
+        set binlog_format = statement; insert into marks values (-1); set binlog_format = row;
+        delete from p; alter table m drop foreign key f""")
+    shop.run()
+    shop.stops("statement")
+    assert shop.events("c", "c"), "the source has not passed the new key"
+    shop.capture["on_gap"] = "accept"
+    shop.restart()
+    shop.reports("shop.c may have changed without events")
+
+
+CHAIN = """create table m(k int primary key,
+        constraint f foreign key(k) references p(id) on delete cascade on update cascade);
+    insert into m values (1);"""
+NEW_PARENT = "alter table c add foreign key(id) references m(k) on delete cascade on update cascade;"
+
+
+@scenario
+@only_on("mariadb", "8.0", "8.4")
+def the_captured_parent_of_a_new_parent_is_renamed(shop):
+    shop.capture = {"tables": ["shop.*", "!shop.m"]}
+    misses_a_cascade(shop, CHAIN, NEW_PARENT + "delete from p where id = 1; rename table p to q")
+
+
+@scenario
+@only_on("mariadb", "8.0", "8.4")
+def a_column_of_that_captured_parent_is_renamed(shop):
+    shop.capture = {"tables": ["shop.*", "!shop.m"]}
+    misses_a_cascade(shop, CHAIN, NEW_PARENT + """update p set id = 7 where id = 1;
+        alter table p rename column id to code""")
+
+
+@scenario
+@only_on("mariadb", "8.0", "8.4")
+def a_rename_replaces_a_parent_outside_the_capture(shop):
+    shop.capture = {"tables": ["shop.c", "shop.marks"]}
+    misses_a_cascade(shop, CHAIN + """rename table m to x; create table m(k int primary key);
+        insert into m values (1);""" + NEW_PARENT, """
+        set foreign_key_checks = 0; drop table m; rename table x to m; set foreign_key_checks = 1;
+        delete from p where id = 1; alter table m drop foreign key f""")
+
+
 main()

@@ -393,8 +393,9 @@ void opening::follow_earlier_start(table_state& table) {
 
 // The stream continues in another binlog, or at another place of this one.
 void opening::follow_jump(table_state& table) {
-    if (table.ignored_repair_end.file != 0) {
-        table.ignored_repair_end = task_.facts.end.place();
+    for (auto* end : {&table.ignored_repair_end, &table.new_parent_end}) {
+        if (end->file == 0) continue;
+        *end = task_.facts.end.place();
         task_.tables.note_change(table);
     }
     // After DDL that the source has not seen, other rows may follow a read's last key.

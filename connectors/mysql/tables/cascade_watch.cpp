@@ -185,6 +185,11 @@ void cascade_watch::rename_column(const table_name& table, const std::string& fo
 }
 
 result<> cascade_watch::settle(const binlog_place& delivered) {
+    for (auto& [name, table] : task_.tables.all()) {
+        if (table.new_parent_end.file == 0 || delivered < table.new_parent_end) continue;
+        table.new_parent_end = {};
+        task_.tables.note_change(table);
+    }
     std::optional<binlog_place> end;
     for (auto each = unsettled_.begin(); each != unsettled_.end();) {
         auto& [child, catalog] = *each;
@@ -233,44 +238,44 @@ void cascade_watch::join_stored_keys() {
 }
 
 // The keys of a parent that is not captured come from the catalog, which may be ahead.
-result<> cascade_watch::note_new_parents(const statement& parsed) {
-    const auto is_outside = [&](const auto& key) { return !task_.settings.captures(key.parent); };
-    if (task_.facts.logs_cascades() || std::ranges::none_of(parsed.foreign_keys, is_outside))
-        return {};
+result<> cascade_watch::note_new_parents(std::set<table_name> children) {
+    if (children.empty() || task_.facts.logs_cascades()) return {};
     const auto end = read_binlog_end(*task_.server);
     if (!end) return pass(end);
-    std::set<table_name> children = {parsed.tables.front()};
-    add_descendants(parsed.tables.front(), children);
+    for (const auto& each : std::set(children))
+        add_descendants(each, children);
     for (const auto& each : children) {
-        if (task_.tables.find(each) != nullptr) uncertain_until_[each] = *end;
+        auto* table = task_.tables.find(each);
+        if (table == nullptr) continue;
+        table->new_parent_end = *end;
+        task_.tables.note_change(*table);
     }
     return {};
 }
 
 // The statement may have removed or renamed what linked such a parent to its own ancestors.
 void cascade_watch::check_new_parents(const statement& parsed) {
-    const auto place = task_.statement_place();
-    std::erase_if(uncertain_until_, [&](const auto& each) { return each.second <= place; });
-    if (uncertain_until_.empty()) return;
     const bool unlinks = parsed.is == verb::drop || parsed.is == verb::drop_database ||
                          parsed.may_replace || !parsed.renames.empty() ||
                          !parsed.renamed_columns.empty() || !parsed.dropped_constraints.empty();
     const auto is_outside = [&](const table_name& each) { return !task_.settings.captures(each); };
+    // The keys from the catalog have the later names of captured parents too.
+    const auto is_parent = [&](const table_name& each) { return graph_.is_parent(each); };
+    const bool renames_parent =
+        std::ranges::any_of(std::views::values(parsed.renames), is_parent) ||
+        (!parsed.renamed_columns.empty() && is_parent(parsed.tables.front()));
     const bool names_outside = parsed.is == verb::drop_database ||
                                std::ranges::any_of(parsed.tables, is_outside) ||
                                std::ranges::any_of(std::views::keys(parsed.renames), is_outside);
-    if (!unlinks || !names_outside) return;
-    for (const auto& [name, end] : uncertain_until_) {
-        auto* table = task_.tables.find(name);
-        if (table == nullptr) continue;
-        if (task_.settings.rereads_cascades)
-            task_.tables.add_reread(*table);
-        else if (table->topic.has_records)
-            events_.note_difference(*table,
-                                    "may have changed without events, by a cascade through tables "
-                                    "that are not captured and were altered before the source "
-                                    "could read their foreign keys",
-                                    true);
+    if (!renames_parent && !(unlinks && names_outside)) return;
+    for (auto& [name, table] : task_.tables.all()) {
+        if (!table.is_present || table.new_parent_end <= task_.statement_place()) continue;
+        if (follow_cascade(table)) continue;
+        events_.note_difference(table,
+                                "may have changed without events, by a cascade through a table "
+                                "that is not captured; the schema was changed again before the "
+                                "source could read that table's foreign keys",
+                                true);
     }
 }
 
@@ -294,8 +299,12 @@ result<bool> cascade_watch::follow(const statement& parsed) {
     }
     for (const auto& [former, name] : parsed.renamed_columns)
         rename_column(parsed.tables.front(), former, name);
-    for (const auto& [former, name] : parsed.renames)
+    std::set<table_name> adopted;  // they have a new parent that is not captured
+    for (const auto& [former, name] : parsed.renames) {
+        const auto& children = graph_.children_of(name);
+        if (!task_.settings.captures(former)) adopted.insert(children.begin(), children.end());
         rename_table(former, name);
+    }
     std::erase_if(names, [&](const table_name& each) {
         return !task_.settings.captures(each) && task_.tables.find_shadowed(each) == nullptr &&
                !graph_.is_parent(each) && !graph_.keys().contains(each);
@@ -305,9 +314,10 @@ result<bool> cascade_watch::follow(const statement& parsed) {
     // The catalog may have lost a new key again, and so would not lead to its parent.
     for (const auto& each : parsed.foreign_keys) {
         if (graph_.is_parent(each.parent)) names.push_back(each.parent);
+        if (!task_.settings.captures(each.parent)) adopted.insert(parsed.tables.front());
     }
     if (auto read = read_tables(std::move(names)); !read) return pass(read);
-    if (auto noted = note_new_parents(parsed); !noted) return pass(noted);
+    if (auto noted = note_new_parents(std::move(adopted)); !noted) return pass(noted);
     return graph_.version() != version;
 }
 
@@ -353,25 +363,28 @@ void cascade_watch::report_unknown_keys(const statement& parsed) {
     }
 }
 
+// Returns false if no read will bring the table's changes, so that they must be reported.
+bool cascade_watch::follow_cascade(table_state& table) {
+    if (!table.topic.has_records || (!table.reads.empty() && table.reads.front().truncates)) {
+        // Only the chunks that are not delivered yet are outdated.
+        ++table.epoch;
+        return true;
+    }
+    if (task_.settings.rereads_cascades) task_.tables.add_reread(table);
+    return task_.settings.rereads_cascades;
+}
+
 void cascade_watch::act(std::span<const cascade_graph::effect> effects, const table_name& parent) {
     for (const auto& each : effects) {
         auto* table = task_.tables.find(each.table);
-        if (table == nullptr) continue;
-        if (!table->topic.has_records ||
-            (!table->reads.empty() && table->reads.front().truncates)) {
-            // Only the chunks that are not delivered yet are outdated.
-            ++table->epoch;
-        } else if (task_.settings.rereads_cascades) {
-            task_.tables.add_reread(*table);
-        } else {
-            events_.note_difference(*table,
-                                    "may have changed without events: its foreign key " +
-                                        (each.constraint.empty() ? "" : each.constraint + " ") +
-                                        "cascades a change that began in " + parent.text() +
-                                        ", which the binlog omits. To follow later cascades, set "
-                                        "on_cascade = \"reread\"",
-                                    true);
-        }
+        if (table == nullptr || follow_cascade(*table)) continue;
+        events_.note_difference(*table,
+                                "may have changed without events: its foreign key " +
+                                    (each.constraint.empty() ? "" : each.constraint + " ") +
+                                    "cascades a change that began in " + parent.text() +
+                                    ", which the binlog omits. To follow later cascades, set "
+                                    "on_cascade = \"reread\"",
+                                true);
     }
 }
 

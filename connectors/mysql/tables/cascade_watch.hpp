@@ -42,8 +42,9 @@ class cascade_watch {
     void follow_unreadable_keys();
     void repair_descendants(const table_name& unreadable);
     void report_hidden_cascades();
-    result<> note_new_parents(const statement& parsed);
+    result<> note_new_parents(std::set<table_name> children);
     void check_new_parents(const statement& parsed);
+    bool follow_cascade(table_state& table);
     void store_keys(const table_name& child, std::vector<cascading_key> keys);
     void keep_earlier_keys(const table_name& child);
     void rename_table(const table_name& former, const table_name& name);
@@ -54,9 +55,7 @@ class cascade_watch {
     table_events& events_;
     cascade_graph graph_;
     std::map<table_name, catalog_keys> unsettled_;  // the graph has more keys of these tables
-    // The tables with a new ancestor that is not captured, and the binlog's end at its first read.
-    std::map<table_name, binlog_place> uncertain_until_;
-    bool has_unread_keys_ = true;  // any table may have `unread_keys`
+    bool has_unread_keys_ = true;                   // any table may have `unread_keys`
 };
 
 }  // namespace weir::connectors::mysql

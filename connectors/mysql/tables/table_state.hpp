@@ -127,6 +127,8 @@ struct table_state {
     std::vector<pending_read> reads = {};  // in order
     // The end of the binlog when a REPAIR TABLE was ignored, because the catalog showed InnoDB.
     binlog_place ignored_repair_end = {};
+    // The end of the binlog when the keys of a new ancestor that is not captured were read.
+    binlog_place new_parent_end = {};
     std::string engine = {};  // in lower case; empty if it is unknown
 
     // The others are not stored.
