@@ -640,4 +640,27 @@ def a_crash_without_sync_binlog_is_a_problem(shop):
     shop.reports("sync_binlog was not 1")
 
 
+@full_scenario
+@only_on("mariadb")
+def a_repeated_gtid_follows_a_file_that_ends_in_zeros(shop):
+    server = shop.use_own_server("--skip-gtid-strict-mode")
+
+    def insert(number, key):
+        server.sql(f"""set gtid_domain_id = 5, gtid_seq_no = {number};
+            insert into shop.items(id) values ({key})""")
+
+    shop.source(ITEMS)
+    shop.start_copy("items")
+    shop.settle()
+    shop.weir.stop()
+    insert(8, 4)
+    shop.source.close()
+    server.crash_within_an_event(has_header=False)
+    for number, key in (7, 5), (8, 6), (9, 7):
+        insert(number, key)
+    shop.run()
+    shop.settle()
+    assert shop.ids("items", "c") == [4, 5, 6, 7] and not shop.source_problems()
+
+
 main()

@@ -147,12 +147,14 @@ class MySql:
     def promote(self):
         self.sql("stop replica; reset replica all; set global read_only = 0")
 
-    def crash_within_an_event(self):
-        """Leaves the start of an event at the end of MariaDB's binlog, and starts it again."""
+    def crash_within_an_event(self, has_header=True):
+        """Leaves a partial event at the end of MariaDB's binlog, and starts the server again."""
         file, start = self.sql("show master status")[0][:2]
         self.kill()
         with open(f"{self.directory}/data/{file}", "ab") as binlog:
-            binlog.write(struct.pack("<IBIIIH", 0, 23, 1, 1000, start + 1000, 0) + bytes(100))
+            if has_header:
+                binlog.write(struct.pack("<IBIIIH", 0, 23, 1, 1000, start + 1000, 0))
+            binlog.write(bytes(100))
         self.start()
 
     def purge_binlogs(self):
