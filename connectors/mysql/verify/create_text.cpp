@@ -29,6 +29,29 @@ bool has_certain_default(const column_definition& column) {
     return digits.size() - (digits.contains('.') ? 1 : 0) < shown_digits;
 }
 
+// MySQL has the default of a TEXT or JSON column only as an expression, such as (_utf8mb4'{}').
+std::optional<std::string> enclosed_constant(token_reader tokens, const column_definition& column) {
+    const bool takes_text =
+        (column.kind == column_kind::text && column.size == 0 && !column.is_padded) ||
+        column.kind == column_kind::json;
+    if (!takes_text || !tokens.accept("(") || !tokens.accept("_utf8mb4 _utf8mb3 _latin1 _ascii"))
+        return std::nullopt;
+    auto constant = tokens.take();
+    const bool is_plain =
+        constant.is == token_reader::kind::string &&
+        (constant.text.empty() || is_plain_string(constant)) &&
+        constant.text.find_first_of(std::string_view("\\'\0", 3)) == std::string::npos;
+    return is_plain && tokens.is(")") ? std::optional(std::move(constant.text)) : std::nullopt;
+}
+
+// CURRENT_TIMESTAMP, or MySQL's (now()) if it has the column's precision.
+bool is_current_time(token_reader tokens, const column_definition& column) {
+    if (tokens.is("current_timestamp")) return true;
+    if (!tokens.accept("(") || !tokens.accept("now") || !tokens.accept("(")) return false;
+    if (!tokens.accept(std::to_string(column.scale)) && column.scale > 0) return false;
+    return tokens.accept(")") && tokens.is(")");
+}
+
 class create_reader {
   public:
     using tree = base::json::value;
@@ -81,7 +104,7 @@ class create_reader {
 
     void read_default(const column_definition& column, tree& into) {
         if (tokens_.is("null")) return;
-        if (tokens_.is("current_timestamp")) {
+        if (is_current_time(tokens_, column)) {
             // MariaDB also accepts it for text and numbers, which have its own notation.
             const bool is_local =
                 column.kind == column_kind::datetime || column.kind == column_kind::date;
@@ -97,6 +120,8 @@ class create_reader {
             into.set("default", "\\x" + base::to_hex(tokens_.peek().text));
         else if (has_certain_default(column) && !tokens_.is("("))
             into.set("default", *column.initial);
+        else if (const auto constant = enclosed_constant(tokens_, column))
+            into.set("default", *constant);
         else
             into.set("expression", "default");
     }
