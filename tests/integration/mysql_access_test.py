@@ -390,4 +390,26 @@ def a_misspelled_table_is_a_problem_until_it_exists(shop):
     assert not shop.source_problems()
 
 
+@scenario
+def a_misspelled_database_is_a_problem_until_it_has_a_table(shop):
+    shop.source(ITEMS + "drop database if exists shpo; create database if not exists vacant")
+    shop.capture = {"tables": ["shop.*", "shpo.*", "vacant.*"]}
+    shop.start_copy("items")
+    shop.reports("shpo.* matches no table")
+    assert "vacant" not in shop.source_problems()
+    shop.source("create database shpo; create table shpo.t(id int primary key)")
+    shop.until(lambda: not shop.source_problems(), "the problem has ended")
+    shop.source("drop database shpo; drop database vacant")
+
+
+@scenario
+@only_on("mariadb")
+def a_database_in_another_case_is_a_problem(shop):
+    shop.use_own_server("--lower-case-table-names=1")
+    shop.source(ITEMS + "create database Billing; create table Billing.t(id int primary key)")
+    shop.capture = {"tables": ["shop.*", "Billing.*"]}
+    shop.start_copy("items")
+    shop.reports("Billing.* matches no table")
+
+
 main()

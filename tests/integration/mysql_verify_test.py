@@ -450,4 +450,31 @@ def cutover_takes_no_exponent_for_text(shop):
     assert "column s lacks the source's default" in verb(shop, "cutover", 1)
 
 
+@full_scenario
+def cutover_names_an_entry_that_matches_no_table(shop):
+    shop.source(ITEMS)
+    shop.capture = {"database.include.list": "shop,biling"}
+    shop.start_copy("items")
+    assert "biling matches no table" in verb(shop, "cutover", 0)
+
+
+@full_scenario
+def cutover_sets_simple_defaults_in_parentheses(shop):
+    shop.source("""create table t(id int primary key, note text default (''),
+        word text default ('a b'), doc json default ('{"b":1,"a":[]}'),
+        at datetime(3) default (now(3)))""")
+    shop.start_copy("t")
+    for _ in range(2):
+        verb(shop, "cutover", 0)
+    assert shop.target("""insert into shop.t(id) values (1)
+        returning note, word, doc::jsonb = '{"a": [], "b": 1}', at is not null""") == [
+        ("", "a b", True, True)]
+    shop.target("delete from shop.t")
+    shop.source("""alter table t add joined text default (concat('a', 'b')),
+        add later datetime default (now() + interval 1 day)""")
+    shop.equal("t")
+    text = verb(shop, "cutover", 1)
+    assert all(f"column {each} lacks the source's default" in text for each in ("joined", "later"))
+
+
 main()

@@ -139,15 +139,18 @@ std::string without_quotes(std::string_view name) {
     return out;
 }
 
+bool table_filter::entry::matches(std::string_view schema, std::string_view table) const {
+    const std::string_view parts[] = {schema, table};
+    return pattern.matches(std::span(parts).first(of_schema ? 1 : 2));
+}
+
 bool table_filter::captures(std::string_view schema, std::string_view table) const {
     if (is_system_schema(schema)) return false;
-    const std::array<std::string_view, 2> name = {schema, table};
     // Whether there are includes, and whether one of them matches: of schemas, of tables.
     std::array<bool, 2> asked = {};
     std::array<bool, 2> found = {};
     for (const auto& each : entries_) {
-        const auto parts = std::span<const std::string_view>(name).first(each.of_schema ? 1 : 2);
-        const bool matches = each.pattern.matches(parts);
+        const bool matches = each.matches(schema, table);
         if (each.exclude && matches) return false;
         if (each.exclude) continue;
         const std::size_t kind = each.of_schema ? 0 : 1;

@@ -46,6 +46,8 @@ class table_filter {
         name_pattern pattern;
         bool of_schema = false;  // matched against the schema alone
         bool exclude = false;
+
+        bool matches(std::string_view schema, std::string_view table) const;
     };
     void add(entry each) { entries_.push_back(std::move(each)); }
     bool captures(std::string_view schema, std::string_view table) const;

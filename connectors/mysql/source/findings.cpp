@@ -98,8 +98,7 @@ void check_filters(const server_facts& facts, const source_settings& settings,
 
 bool matches_any(const cdc::table_filter::entry& entry, std::span<const catalog_table> tables) {
     return std::ranges::any_of(tables, [&](const catalog_table& each) {
-        const std::string_view parts[] = {each.name.database, each.name.table};
-        return entry.pattern.matches(std::span(parts).first(entry.of_schema ? 1 : 2));
+        return entry.matches(each.name.database, each.name.table);
     });
 }
 
@@ -112,6 +111,12 @@ bool has_revoked_database(session& server) {
         const auto names = base::split(each, '`');
         return names.size() < 2 || !is_system_database(names[1]);
     });
+}
+
+// The server may ignore the case of names, but patterns do not.
+bool lacks_database(session& server, const std::string& name) {
+    const auto rows = server.query("SHOW DATABASES");
+    return rows && std::ranges::none_of(*rows, [&](const auto& row) { return row[0] == name; });
 }
 
 // The catalog hides the tables that the user may not read, so only a query shows a missing grant.
@@ -139,19 +144,21 @@ void check_pattern(session& server, const cdc::table_filter::entry& entry,
             into.push_back({.text = "the user may read only some tables of " +
                                     (names_database ? database : text) +
                                     ", so the snapshot lacks the others. " + remedy,
-                            .option = "tables",
+                            .option = entry.pattern.option(),
                             .hides_tables = true});
     } else if (is_denied && names_database) {
         into.push_back({.is = severity::stops_new_source,
                         .text = "the user may not read " + text + ". " + remedy,
-                        .option = "tables",
+                        .option = entry.pattern.option(),
                         .hides_tables = true});
     } else {
         into.push_back({.text = text + " matches no table that the user can see" +
                                 (is_denied ? ". " + remedy : ""),
-                        .option = "tables",
+                        .option = entry.pattern.option(),
                         .hides_tables = is_denied});
-        if (names_table && !entry.of_schema) into.back().missing_table = entry.pattern;
+        if ((names_table && !entry.of_schema) ||
+            (names_database && lacks_database(server, database)))
+            into.back().misspelled = entry;
     }
 }
 
@@ -484,16 +491,15 @@ result<std::vector<catalog_table>> list_captured(session& server, const source_s
     return tables;
 }
 
-result<std::string> find_hidden_tables(session& server, const source_settings& settings) {
+result<std::vector<finding>> pattern_findings(session& server, const source_settings& settings) {
     const auto account = read_account(server);
     const auto captured = account ? list_captured(server, settings) : pass(account);
     if (!captured) return pass(captured);
-    std::vector<finding> found;
+    std::vector<finding> out;
     for (const auto& each : settings.tables.entries()) {
-        if (!each.exclude) check_pattern(server, each, *captured, *account, found);
+        if (!each.exclude) check_pattern(server, each, *captured, *account, out);
     }
-    const auto first = std::ranges::find_if(found, &finding::hides_tables);
-    return first == found.end() ? "" : first->text;
+    return out;
 }
 
 result<std::vector<finding>> table_findings(session& server, const server_facts& facts,

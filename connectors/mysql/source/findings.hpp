@@ -21,7 +21,8 @@ struct finding {
     bool loses_changes = false;                // the binlog lacks those that are made meanwhile
     bool hides_tables = false;                 // the catalog or binlog may lack captured tables
     std::optional<table_name> unfit_key = {};  // the text is this table's key_problem()
-    std::optional<cdc::name_pattern> missing_table = {};  // it names one table, which is not there
+    // It names a table or a database that does not exist.
+    std::optional<cdc::table_filter::entry> misspelled = {};
 };
 
 // These are pure.
@@ -42,8 +43,8 @@ result<std::vector<finding>> table_findings(session& server, const server_facts&
                                             const source_settings& settings,
                                             std::span<const catalog_table> captured,
                                             bool reads_columns);
-// Why the catalog may lack captured tables; empty if it has them all.
-result<std::string> find_hidden_tables(session& server, const source_settings& settings);
+// The patterns that match nothing, or whose tables the catalog may hide.
+result<std::vector<finding>> pattern_findings(session& server, const source_settings& settings);
 result<std::vector<catalog_table>> list_captured(session& server, const source_settings& settings);
 
 }  // namespace weir::connectors::mysql

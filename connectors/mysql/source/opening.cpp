@@ -263,7 +263,7 @@ void opening::note_grants(std::span<const finding> found) {
     task_.grant_problem.clear();
     task_.missing_tables.clear();
     for (const auto& each : found) {
-        if (each.missing_table) task_.missing_tables.emplace(each.text, *each.missing_table);
+        if (each.misspelled) task_.missing_tables.emplace(each.text, *each.misspelled);
         if (each.hides_tables && each.is != severity::warning) task_.grant_problem = each.text;
     }
 }

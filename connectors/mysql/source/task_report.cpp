@@ -41,10 +41,9 @@ bool reads_rows(const pending_read& read) {
 }
 
 // A table that was dropped since counts too, because its name was no mistake.
-bool has_captured(const table_book& tables, const cdc::name_pattern& name) {
+bool has_captured(const table_book& tables, const cdc::table_filter::entry& entry) {
     return std::ranges::any_of(tables.all(), [&](const auto& each) {
-        const std::string_view parts[] = {each.first.database, each.first.table};
-        return each.second.id != 0 && name.matches(parts);
+        return each.second.id != 0 && entry.matches(each.first.database, each.first.table);
     });
 }
 
@@ -161,11 +160,10 @@ void task_report::set_problem() {
     if (!topic_problem_.empty()) add(topic_problem_);
     for (const auto& [text, rule] : task_.rule_problems)
         add(text);
-    for (const auto& [text, name] : task_.missing_tables) {
-        if (!has_captured(task_.tables, name))
-            add(text +
-                "; correct or remove that entry of `tables`, unless the table is yet to be "
-                "created");
+    for (const auto& [text, entry] : task_.missing_tables) {
+        if (!has_captured(task_.tables, entry))
+            add(text + "; correct or remove that entry of `" + std::string(entry.pattern.option()) +
+                "`, unless such a table is yet to be created");
     }
     for (const auto& [name, text] : task_.key_problems)
         add(text);

@@ -35,8 +35,9 @@ struct task_state {
     charset_catalog charsets = {};
     rival_watch rivals = {};  // outlasts a connection, so that a failover does not wait for it
     // Options that do not fit the tables.
-    std::map<std::string, cdc::name_pattern> rule_problems = {};   // with the unused rule
-    std::map<std::string, cdc::name_pattern> missing_tables = {};  // by the text of the finding
+    std::map<std::string, cdc::name_pattern> rule_problems = {};  // with the unused rule
+    std::map<std::string, cdc::table_filter::entry> missing_tables =
+        {};  // by the text of the finding
     std::map<table_name, std::string> key_problems = {};
     std::string cascade_problem = {};
     std::string signal_problem = {};

@@ -147,8 +147,11 @@ result<base::json::value> survey_table(session& server, const table_name& name,
 }
 
 result<base::json::value> survey_server(session& server, const std::vector<table_name>& copied,
-                                        const std::vector<std::string>& views) {
+                                        const std::vector<std::string>& views,
+                                        std::span<const finding> patterns) {
     auto remarks = base::json::value::array();
+    for (const auto& each : patterns)
+        remarks.push_back(each.text);
     for (const auto& each : views)
         remarks.push_back("the view " + each +
                           " is not compared, and gets no changes after the switch");

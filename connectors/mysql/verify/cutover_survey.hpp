@@ -3,6 +3,7 @@
 
 #include "base/json/value.hpp"
 #include "connectors/mysql/server/session.hpp"
+#include "connectors/mysql/source/findings.hpp"
 
 namespace weir::connectors::mysql::verify {
 
@@ -14,6 +15,7 @@ result<base::json::value> survey_table(session& server, const table_name& name,
                                        const table_definition& table);
 // `copied` is sorted.
 result<base::json::value> survey_server(session& server, const std::vector<table_name>& copied,
-                                        const std::vector<std::string>& views);
+                                        const std::vector<std::string>& views,
+                                        std::span<const finding> patterns);
 
 }  // namespace weir::connectors::mysql::verify

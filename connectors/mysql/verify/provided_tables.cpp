@@ -148,16 +148,17 @@ class provided_tables final : public sdk::table_provider {
         // Column rules follow renamed tables and columns.
         const auto stored = settings_.has_column_rules() ? read_stored() : stored_positions();
         if (!stored) return pass(stored);
-        auto hidden = find_hidden_tables(*server_, settings_);
-        if (!hidden) return pass(hidden);
-        if (is_cutover_ && !hidden->empty())
-            return fail(*hidden + " Or name the wanted tables in the option tables");
+        const auto found = pattern_findings(*server_, settings_);
+        if (!found) return pass(found);
+        const auto hidden = std::ranges::find_if(*found, &finding::hides_tables);
+        hidden_tables_ = hidden == found->end() ? "" : hidden->text;
+        if (is_cutover_ && !hidden_tables_.empty())
+            return fail(hidden_tables_ + " Or name the wanted tables in the option tables");
         if (auto checked = is_cutover_ ? check_primary(*server_) : result<>(); !checked)
             return checked;
         if (auto checked = is_cutover_ ? refuse_rivals(settings_.login, *server_) : result<>();
             !checked)
             return checked;
-        hidden_tables_ = std::move(*hidden);
         auto tables = tree::array();
         std::vector<table_name> copied;
         std::vector<std::string> topics;
@@ -182,7 +183,7 @@ class provided_tables final : public sdk::table_provider {
                               {"obstacle", "it is a view, which MySQL cannot compute"}}));
         into.set("tables", std::move(tables));
         if (!is_cutover_) return {};
-        auto survey = survey_server(*server_, copied, views);
+        auto survey = survey_server(*server_, copied, views, *found);
         if (!survey) return pass(survey);
         into.set("cutover", std::move(*survey));
         return {};
