@@ -541,4 +541,34 @@ def a_rename_replaces_a_parent_outside_the_capture(shop):
         delete from p where id = 1; alter table m drop foreign key f""")
 
 
+def misses_a_cascade_of_a_renamed_table(shop, renames):
+    shop.capture = {"tables": ["shop.c*", "shop.p", "shop.marks"]}
+    misses_a_cascade(shop, """create table x(n int primary key, id int,
+        constraint g foreign key(id) references p(id) on delete cascade);""", renames + """;
+        insert into c values (2, 1); delete from p where id = 1;
+        alter table c drop foreign key g""")
+
+
+@scenario
+@only_on("mariadb", "8.0", "8.4")
+def a_table_from_outside_the_capture_has_lost_its_key(shop):
+    misses_a_cascade_of_a_renamed_table(shop, "rename table c to old, x to c")
+
+
+@scenario
+@only_on("mariadb", "8.0", "8.4")
+def such_a_table_is_renamed_twice(shop):
+    misses_a_cascade_of_a_renamed_table(
+        shop, "drop table c; rename table x to c2; rename table c2 to c")
+
+
+@scenario
+def an_unrelated_drop_is_no_cascade_through_a_new_parent(shop):
+    shop.capture = {"tables": ["shop.c", "shop.marks"]}
+    shop.source("""create table m(k int primary key); insert into m values (1);
+        create table c(n int primary key, id int); insert into c values (1, 1)""")
+    shop.after_backlog(NEW_PARENT + "create table other(n int); drop table other", "c")
+    assert not shop.source_problems()
+
+
 main()

@@ -393,7 +393,7 @@ void opening::follow_earlier_start(table_state& table) {
 
 // The stream continues in another binlog, or at another place of this one.
 void opening::follow_jump(table_state& table) {
-    for (auto* end : {&table.ignored_repair_end, &table.new_parent_end}) {
+    for (auto* end : {&table.ignored_repair_end, &table.keys_read_at}) {
         if (end->file == 0) continue;
         *end = task_.facts.end.place();
         task_.tables.note_change(table);

@@ -295,6 +295,7 @@ bool read_table(const tree& partition, const tree& json, table_state& into) {
             .former_columns = texts_of(json["former_columns"]),
             .rules = rules_in(json),
             .masks = masks_in(json["masks"]),
+            .keys_read_at = place_in(json["keys_read_at"]),
             .unread_keys = names_in(json["unread_keys"]),
             .invalid_dates = texts_of(json["invalid_dates"]),
             .virtual_columns = texts_of(json["virtual_columns"]),
@@ -302,7 +303,6 @@ bool read_table(const tree& partition, const tree& json, table_state& into) {
                        .columns = texts_of(json["shadow_columns"])},
             .topic = topic_in(json),
             .ignored_repair_end = place_in(json["ignored_repair"]),
-            .new_parent_end = place_in(json["new_parent"]),
             .engine = std::string(json["engine"].string())};
     for (const auto& [name, number] : json["numbers"].members())
         into.numbers[name] = number_of<std::int16_t>(number);
@@ -401,7 +401,7 @@ std::string offset_of(const table_state& table) {
     if (table.topic.was_truncated) out.set("truncated", true);
     if (const auto& end = table.ignored_repair_end; end.file != 0)
         out.set("ignored_repair", json_of(end));
-    if (const auto& end = table.new_parent_end; end.file != 0) out.set("new_parent", json_of(end));
+    if (const auto& end = table.keys_read_at; end.file != 0) out.set("keys_read_at", json_of(end));
     if (const auto& known = table.constraints)
         out.set("constraints", tree::object({{"keyed", tree::array_of(known->keyed)},
                                              {"checked", tree::array_of(known->checked)},

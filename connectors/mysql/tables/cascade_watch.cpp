@@ -186,8 +186,8 @@ void cascade_watch::rename_column(const table_name& table, const std::string& fo
 
 result<> cascade_watch::settle(const binlog_place& delivered) {
     for (auto& [name, table] : task_.tables.all()) {
-        if (table.new_parent_end.file == 0 || delivered < table.new_parent_end) continue;
-        table.new_parent_end = {};
+        if (table.keys_read_at.file == 0 || delivered < table.keys_read_at) continue;
+        table.keys_read_at = {};
         task_.tables.note_change(table);
     }
     std::optional<binlog_place> end;
@@ -237,43 +237,63 @@ void cascade_watch::join_stored_keys() {
     report_hidden_cascades();
 }
 
-// The keys of a parent that is not captured come from the catalog, which may be ahead.
-result<> cascade_watch::note_new_parents(std::set<table_name> children) {
-    if (children.empty() || task_.facts.logs_cascades()) return {};
+// Whether the stream has not followed all keys through which a renamed table gets cascades.
+bool cascade_watch::brings_unfollowed_keys(const table_name& former, const table_name& name) const {
+    if (task_.tables.find_shadowed(former) != nullptr) return false;
+    const bool is_captured = task_.settings.captures(name);
+    if (!task_.settings.captures(former)) return is_captured || graph_.is_parent(name);
+    const auto* table = task_.tables.find_known(former);
+    return is_captured && table != nullptr && task_.statement_place() < table->keys_read_at;
+}
+
+// The keys of these tables or their ancestors have come from the catalog, which may be ahead.
+result<> cascade_watch::note_unfollowed_keys(const std::vector<table_name>& names) {
+    if (names.empty() || task_.facts.logs_cascades()) return {};
     const auto end = read_binlog_end(*task_.server);
     if (!end) return pass(end);
-    for (const auto& each : std::set(children))
-        add_descendants(each, children);
-    for (const auto& each : children) {
+    std::set<table_name> affected;
+    for (const auto& each : names) {
+        const auto* shadowed = task_.tables.find_shadowed(each);
+        const auto& name = shadowed != nullptr ? shadowed->name : each;
+        affected.insert(name);
+        add_descendants(name, affected);
+    }
+    for (const auto& each : affected) {
         auto* table = task_.tables.find(each);
         if (table == nullptr) continue;
-        table->new_parent_end = *end;
+        table->keys_read_at = *end;
         task_.tables.note_change(*table);
     }
     return {};
 }
 
-// The statement may have removed or renamed what linked such a parent to its own ancestors.
-void cascade_watch::check_new_parents(const statement& parsed) {
-    const bool unlinks = parsed.is == verb::drop || parsed.is == verb::drop_database ||
-                         parsed.may_replace || !parsed.renames.empty() ||
-                         !parsed.renamed_columns.empty() || !parsed.dropped_constraints.empty();
-    const auto is_outside = [&](const table_name& each) { return !task_.settings.captures(each); };
-    // The keys from the catalog have the later names of captured parents too.
-    const auto is_parent = [&](const table_name& each) { return graph_.is_parent(each); };
-    const bool renames_parent =
-        std::ranges::any_of(std::views::values(parsed.renames), is_parent) ||
-        (!parsed.renamed_columns.empty() && is_parent(parsed.tables.front()));
-    const bool names_outside = parsed.is == verb::drop_database ||
-                               std::ranges::any_of(parsed.tables, is_outside) ||
-                               std::ranges::any_of(std::views::keys(parsed.renames), is_outside);
-    if (!renames_parent && !(unlinks && names_outside)) return;
-    for (auto& [name, table] : task_.tables.all()) {
-        if (!table.is_present || table.new_parent_end <= task_.statement_place()) continue;
-        if (follow_cascade(table)) continue;
-        events_.note_difference(table,
+// The tables whose earlier cascades the catalog may no longer show after this statement.
+std::set<table_name> cascade_watch::unlinked_by(const statement& parsed) const {
+    std::set<table_name> out;
+    if (parsed.is == verb::drop_database)
+        std::ranges::copy(std::views::keys(task_.tables.all()), std::inserter(out, out.end()));
+    if (!parsed.dropped_constraints.empty()) out.insert(parsed.tables.front());
+    if (parsed.is == verb::drop || parsed.may_replace || !parsed.renamed_columns.empty() ||
+        !parsed.dropped_constraints.empty()) {
+        for (const auto& each : parsed.tables)
+            add_descendants(each, out);
+    }
+    // A key from the catalog has the later name of its parent.
+    for (const auto& [former, name] : parsed.renames) {
+        add_descendants(former, out);
+        add_descendants(name, out);
+    }
+    return out;
+}
+
+void cascade_watch::check_unfollowed_keys(const statement& parsed) {
+    for (const auto& each : unlinked_by(parsed)) {
+        auto* table = task_.tables.find(each);
+        if (table == nullptr || table->keys_read_at <= task_.statement_place()) continue;
+        if (follow_cascade(*table)) continue;
+        events_.note_difference(*table,
                                 "may have changed without events, by a cascade through a table "
-                                "that is not captured; the schema was changed again before the "
+                                "that was not captured; the schema was changed again before the "
                                 "source could read that table's foreign keys",
                                 true);
     }
@@ -284,7 +304,7 @@ result<bool> cascade_watch::follow(const statement& parsed) {
     const auto version = graph_.version();
     // After a grant, the catalog would no longer show that the table had a key.
     if (!parsed.dropped_constraints.empty()) repair_descendants(parsed.tables.front());
-    check_new_parents(parsed);
+    check_unfollowed_keys(parsed);
     auto names = parsed.tables;
     // The keys of its children follow a renamed table or column.
     const auto add_children = [&](const table_name& parent) {
@@ -299,10 +319,9 @@ result<bool> cascade_watch::follow(const statement& parsed) {
     }
     for (const auto& [former, name] : parsed.renamed_columns)
         rename_column(parsed.tables.front(), former, name);
-    std::set<table_name> adopted;  // they have a new parent that is not captured
+    std::vector<table_name> unfollowed;
     for (const auto& [former, name] : parsed.renames) {
-        const auto& children = graph_.children_of(name);
-        if (!task_.settings.captures(former)) adopted.insert(children.begin(), children.end());
+        if (brings_unfollowed_keys(former, name)) unfollowed.push_back(name);
         rename_table(former, name);
     }
     std::erase_if(names, [&](const table_name& each) {
@@ -314,10 +333,10 @@ result<bool> cascade_watch::follow(const statement& parsed) {
     // The catalog may have lost a new key again, and so would not lead to its parent.
     for (const auto& each : parsed.foreign_keys) {
         if (graph_.is_parent(each.parent)) names.push_back(each.parent);
-        if (!task_.settings.captures(each.parent)) adopted.insert(parsed.tables.front());
+        if (!task_.settings.captures(each.parent)) unfollowed.push_back(parsed.tables.front());
     }
     if (auto read = read_tables(std::move(names)); !read) return pass(read);
-    if (auto noted = note_new_parents(std::move(adopted)); !noted) return pass(noted);
+    if (auto noted = note_unfollowed_keys(unfollowed); !noted) return pass(noted);
     return graph_.version() != version;
 }
 

@@ -42,8 +42,10 @@ class cascade_watch {
     void follow_unreadable_keys();
     void repair_descendants(const table_name& unreadable);
     void report_hidden_cascades();
-    result<> note_new_parents(std::set<table_name> children);
-    void check_new_parents(const statement& parsed);
+    bool brings_unfollowed_keys(const table_name& former, const table_name& name) const;
+    result<> note_unfollowed_keys(const std::vector<table_name>& names);
+    std::set<table_name> unlinked_by(const statement& parsed) const;
+    void check_unfollowed_keys(const statement& parsed);
     bool follow_cascade(table_state& table);
     void store_keys(const table_name& child, std::vector<cascading_key> keys);
     void keep_earlier_keys(const table_name& child);

@@ -311,6 +311,7 @@ void table_events::renew(table_state& table, read_kind read) {
              .ddl = {.may_be_unlogged = table.ddl.may_be_unlogged},
              .rules = table.rules,
              .masks = table.masks,
+             .keys_read_at = table.keys_read_at,
              .topic = {.has_records = topic.has_records,
                        .has_changes = topic.has_changes,
                        .was_truncated = topic.was_truncated,

@@ -118,6 +118,8 @@ struct table_state {
     rule_marks rules = {};
     mask_marks masks = {};
     std::vector<cascading_key> foreign_keys = {};
+    // The end of the binlog when the catalog gave foreign keys that the stream had not followed.
+    binlog_place keys_read_at = {};
     // This table and its ancestors, as far as the user may not read their foreign keys.
     std::vector<table_name> unread_keys = {};
     std::vector<std::string> invalid_dates = {};    // NOT NULL columns that had one
@@ -127,8 +129,6 @@ struct table_state {
     std::vector<pending_read> reads = {};  // in order
     // The end of the binlog when a REPAIR TABLE was ignored, because the catalog showed InnoDB.
     binlog_place ignored_repair_end = {};
-    // The end of the binlog when the keys of a new ancestor that is not captured were read.
-    binlog_place new_parent_end = {};
     std::string engine = {};  // in lower case; empty if it is unknown
 
     // The others are not stored.
