@@ -403,6 +403,17 @@ def a_misspelled_database_is_a_problem_until_it_has_a_table(shop):
 
 
 @scenario
+def a_misspelled_exclusion_is_a_problem_until_it_matches(shop):
+    shop.source(ITEMS + "create view recent as select 1")
+    shop.capture = {"tables": ["shop.*", "!shop.secrest", "!shop.tmp_*", "!shop.recent"]}
+    shop.start_copy("items")
+    shop.reports("the exclusion shop.secrest matches no table")
+    assert "tmp_" not in shop.source_problems() and "recent" not in shop.source_problems()
+    shop.source("create table secrest(id int primary key)")
+    shop.until(lambda: not shop.source_problems(), "the problem has ended")
+
+
+@scenario
 @only_on("mariadb")
 def a_database_in_another_case_is_a_problem(shop):
     shop.use_own_server("--lower-case-table-names=1")

@@ -96,12 +96,6 @@ void check_filters(const server_facts& facts, const source_settings& settings,
     }
 }
 
-bool matches_any(const cdc::table_filter::entry& entry, std::span<const catalog_table> tables) {
-    return std::ranges::any_of(tables, [&](const catalog_table& each) {
-        return entry.matches(each.name.database, each.name.table);
-    });
-}
-
 constexpr auto probe_name = "weir probe";
 
 // MySQL's partial_revokes take single databases out of a global grant.
@@ -162,6 +156,16 @@ void check_pattern(session& server, const cdc::table_filter::entry& entry,
     }
 }
 
+// A table that the user may not read needs no exclusion, and neither does a view.
+bool names_nothing(session& server, const cdc::table_filter::entry& entry) {
+    const auto name = parts_of(entry);
+    if (!is_literal(entry.of_schema ? name.database : name.table)) return false;
+    if (entry.of_schema) return lacks_database(server, name.database);
+    if (!is_literal(name.database)) return true;
+    const auto shown = server.query("SHOW CREATE TABLE " + quoted_name(name));
+    return !shown && is_missing_table(shown.error());
+}
+
 // A misspelled exclusion publishes its table.
 result<> check_exclusions(session& server, const source_settings& settings,
                           std::vector<finding>& into) {
@@ -170,11 +174,12 @@ result<> check_exclusions(session& server, const source_settings& settings,
     const auto all = list_tables(server);
     if (!all) return pass(all);
     for (const auto& each : entries) {
-        if (each.exclude && !matches_any(each, *all) &&
-            !is_system_database(parts_of(each).database))
-            into.push_back({.text = "the exclusion " + each.pattern.text() +
-                                    " matches no table that the user can see",
-                            .option = "tables"});
+        if (!each.exclude || matches_any(each, *all) || is_system_database(parts_of(each).database))
+            continue;
+        into.push_back({.text = "the exclusion " + each.pattern.text() +
+                                " matches no table that the user can see",
+                        .option = each.pattern.option()});
+        if (names_nothing(server, each)) into.back().misspelled = each;
     }
     return {};
 }
@@ -365,6 +370,12 @@ void check_replication(const server_facts& facts, const source_settings& setting
 
 }  // namespace
 
+bool matches_any(const cdc::table_filter::entry& entry, std::span<const catalog_table> tables) {
+    return std::ranges::any_of(tables, [&](const catalog_table& each) {
+        return entry.matches(each.name.database, each.name.table);
+    });
+}
+
 std::string key_problem(const table_name& name, const described_table& table,
                         const source_settings& settings) {
     if (table.definition.key.empty()) return {};
@@ -531,8 +542,8 @@ result<std::vector<finding>> table_findings(session& server, const server_facts&
     }
     if (auto problem = find_signal_problem(server, settings); !problem.empty())
         out.push_back({severity::warning, std::move(problem), "signal.data.collection"});
-    if (!reads_columns) return out;
     if (auto checked = check_exclusions(server, settings, out); !checked) return pass(checked);
+    if (!reads_columns) return out;
     for (const auto& each : captured) {
         if (each.engine != "InnoDB")
             out.push_back({severity::warning,

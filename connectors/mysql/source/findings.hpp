@@ -26,6 +26,7 @@ struct finding {
 };
 
 // These are pure.
+bool matches_any(const cdc::table_filter::entry& entry, std::span<const catalog_table> tables);
 // Why a copy by the record key may lack rows; empty if that key is unique.
 std::string key_problem(const table_name& name, const described_table& table,
                         const source_settings& settings);

@@ -163,6 +163,18 @@ result<> stream_run::watch_grants() {
     return {};
 }
 
+// The stream does not keep track of excluded tables, so the catalog must show that one was created.
+result<> stream_run::watch_exclusions() {
+    const auto is_exclusion = [](const auto& each) { return each.second.exclude; };
+    if (std::ranges::none_of(task_.missing_tables, is_exclusion)) return {};
+    const auto all = list_tables(*task_.server);
+    if (!all) return pass(all);
+    std::erase_if(task_.missing_tables, [&](const auto& each) {
+        return is_exclusion(each) && matches_any(each.second, *all);
+    });
+    return {};
+}
+
 void stream_run::watch_filter() {
     const auto& watch = task_.stored.filter;
     const auto names = watch.doubtful_databases(task_.tables, !task_.facts.logs_cascades());
@@ -200,6 +212,7 @@ result<> stream_run::watch_server() {
         tables_watched_us_ = task_.now_us;
         task_.signal_problem = find_signal_problem(*task_.server, task_.settings);
         if (auto watched = watch_grants(); !watched) return watched;
+        if (auto watched = watch_exclusions(); !watched) return watched;
     }
     auto replica = read_replica_state(*task_.server);
     if (!replica) return pass(replica);

@@ -45,6 +45,7 @@ class stream_run {
     result<> watch_flushing();
     result<> watch_gtids();
     result<> watch_grants();
+    result<> watch_exclusions();
     void watch_filter();
     void repair_stale_tables();
     result<> watch_server();

@@ -133,7 +133,8 @@ std::string task_report::describe_topics(sdk::source_batch& into) {
 
 void task_report::set_problem() {
     const auto& doubt = task_.stored.doubt;
-    const std::tuple version(task_.tables.status_version(), history_.version, doubt,
+    const std::tuple version(task_.tables.status_version(), history_.version,
+                             task_.missing_tables.size(), doubt,
                              task_.facts.replica.fault + task_.cascade_problem +
                                  task_.grant_problem + task_.signal_problem + task_.filter_problem);
     if (std::exchange(problem_version_, version) == version)

@@ -34,7 +34,8 @@ class task_report {
     task_state& task_;
     const read_history& history_;
     std::uint64_t status_version_ = 0;
-    std::tuple<std::uint64_t, std::uint64_t, std::string, std::string> problem_version_;
+    std::tuple<std::uint64_t, std::uint64_t, std::size_t, std::string, std::string>
+        problem_version_;
     std::int32_t server_ = 0;    // the fingerprint that the host has
     std::string topic_problem_;  // two names give one topic
     std::string problem_;
