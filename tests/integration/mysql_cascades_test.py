@@ -531,14 +531,44 @@ def a_column_of_that_captured_parent_is_renamed(shop):
         alter table p rename column id to code""")
 
 
+def misses_a_cascade_of_a_replaced_parent(shop, renames):
+    misses_a_cascade(shop, CHAIN + """rename table m to x; create table m(k int primary key);
+        insert into m values (1);""" + NEW_PARENT, f"""
+        set foreign_key_checks = 0; drop table m; {renames}; set foreign_key_checks = 1;
+        delete from p where id = 1; alter table m drop foreign key f""")
+
+
 @scenario
 @only_on("mariadb", "8.0", "8.4")
 def a_rename_replaces_a_parent_outside_the_capture(shop):
     shop.capture = {"tables": ["shop.c", "shop.marks"]}
-    misses_a_cascade(shop, CHAIN + """rename table m to x; create table m(k int primary key);
-        insert into m values (1);""" + NEW_PARENT, """
-        set foreign_key_checks = 0; drop table m; rename table x to m; set foreign_key_checks = 1;
-        delete from p where id = 1; alter table m drop foreign key f""")
+    misses_a_cascade_of_a_replaced_parent(shop, "rename table x to m")
+
+
+@scenario
+@only_on("mariadb", "8.0", "8.4")
+def a_chain_of_renames_replaces_a_parent(shop):
+    shop.capture = {"tables": ["shop.*", "!shop.x"]}
+    misses_a_cascade_of_a_replaced_parent(shop, "rename table x to stage, stage to m")
+
+
+@scenario
+@only_on("mariadb", "8.0", "8.4")
+def a_parent_is_replaced_under_the_name_of_a_shadow(shop):
+    shop.capture = {"tables": ["shop.*", "!shop.x"]}
+    misses_a_cascade_of_a_replaced_parent(shop,
+                                          "rename table x to _m_new; rename table _m_new to m")
+
+
+@scenario
+@only_on("mariadb", "8.0", "8.4")
+def the_database_of_a_new_parent_is_dropped(shop):
+    shop.capture = {"tables": ["shop.c", "shop.marks"]}
+    misses_a_cascade(shop, """create database other; create table other.m(k int primary key,
+        foreign key(k) references shop.p(id) on delete cascade); insert into other.m values (1)
+        """, """alter table c add foreign key(id) references other.m(k) on delete cascade;
+        delete from p where id = 1;
+        set foreign_key_checks = 0; drop database other; set foreign_key_checks = 1""")
 
 
 def misses_a_cascade_of_a_renamed_table(shop, renames):
@@ -567,7 +597,8 @@ def an_unrelated_drop_is_no_cascade_through_a_new_parent(shop):
     shop.capture = {"tables": ["shop.c", "shop.marks"]}
     shop.source("""create table m(k int primary key); insert into m values (1);
         create table c(n int primary key, id int); insert into c values (1, 1)""")
-    shop.after_backlog(NEW_PARENT + "create table other(n int); drop table other", "c")
+    shop.after_backlog(NEW_PARENT + """create table other(n int); drop table other;
+        create database other; drop database other""", "c")
     assert not shop.source_problems()
 
 

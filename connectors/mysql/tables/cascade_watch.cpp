@@ -237,13 +237,16 @@ void cascade_watch::join_stored_keys() {
     report_hidden_cascades();
 }
 
-// Whether the stream has not followed all keys through which a renamed table gets cascades.
-bool cascade_watch::brings_unfollowed_keys(const table_name& former, const table_name& name) const {
-    if (task_.tables.find_shadowed(former) != nullptr) return false;
-    const bool is_captured = task_.settings.captures(name);
-    if (!task_.settings.captures(former)) return is_captured || graph_.is_parent(name);
+// Whether a renamed table matters, and the stream has not followed all keys that lead to it.
+// `unfollowed` has such tables of the same statement.
+bool cascade_watch::brings_unfollowed_keys(const table_name& former, const table_name& name,
+                                           const std::vector<table_name>& unfollowed) const {
+    const bool matters = task_.settings.captures(name) || graph_.is_parent(name);
+    if (!task_.settings.captures(former))
+        return matters || task_.tables.find_shadowed(name) != nullptr;
     const auto* table = task_.tables.find_known(former);
-    return is_captured && table != nullptr && task_.statement_place() < table->keys_read_at;
+    return matters && (std::ranges::count(unfollowed, former) > 0 ||
+                       (table != nullptr && task_.statement_place() < table->keys_read_at));
 }
 
 // The keys of these tables or their ancestors have come from the catalog, which may be ahead.
@@ -270,8 +273,12 @@ result<> cascade_watch::note_unfollowed_keys(const std::vector<table_name>& name
 // The tables whose earlier cascades the catalog may no longer show after this statement.
 std::set<table_name> cascade_watch::unlinked_by(const statement& parsed) const {
     std::set<table_name> out;
-    if (parsed.is == verb::drop_database)
-        std::ranges::copy(std::views::keys(task_.tables.all()), std::inserter(out, out.end()));
+    if (parsed.is == verb::drop_database) {
+        for (const auto& each : std::views::values(graph_.keys()) | std::views::join) {
+            if (base::equals_in_any_case(each.parent.database, parsed.name))
+                add_descendants(each.parent, out);
+        }
+    }
     if (!parsed.dropped_constraints.empty()) out.insert(parsed.tables.front());
     if (parsed.is == verb::drop || parsed.may_replace || !parsed.renamed_columns.empty() ||
         !parsed.dropped_constraints.empty()) {
@@ -321,7 +328,11 @@ result<bool> cascade_watch::follow(const statement& parsed) {
         rename_column(parsed.tables.front(), former, name);
     std::vector<table_name> unfollowed;
     for (const auto& [former, name] : parsed.renames) {
-        if (brings_unfollowed_keys(former, name)) unfollowed.push_back(name);
+        // The stream has followed the table of an online schema change since its creation.
+        const bool is_swap =
+            parsed.renames.size() > 1 && task_.tables.find_shadowed(former) != nullptr;
+        if (!is_swap && brings_unfollowed_keys(former, name, unfollowed))
+            unfollowed.push_back(name);
         rename_table(former, name);
     }
     std::erase_if(names, [&](const table_name& each) {

@@ -42,7 +42,8 @@ class cascade_watch {
     void follow_unreadable_keys();
     void repair_descendants(const table_name& unreadable);
     void report_hidden_cascades();
-    bool brings_unfollowed_keys(const table_name& former, const table_name& name) const;
+    bool brings_unfollowed_keys(const table_name& former, const table_name& name,
+                                const std::vector<table_name>& unfollowed) const;
     result<> note_unfollowed_keys(const std::vector<table_name>& names);
     std::set<table_name> unlinked_by(const statement& parsed) const;
     void check_unfollowed_keys(const statement& parsed);
