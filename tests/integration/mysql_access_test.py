@@ -414,6 +414,30 @@ def a_misspelled_exclusion_is_a_problem_until_it_matches(shop):
 
 
 @scenario
+def other_exclusions_without_an_effect_are_problems(shop):
+    shop.source(ITEMS)
+    shop.start_copy("items")
+    for option, value, text in (("tables", ["!shpo.sec*"], "shpo.sec*"),
+                                ("table.exclude.list", "secrets", "secrets"),
+                                ("tables", ["!shop.items "], "shop.items ")):
+        shop.capture = {option: value}
+        shop.restart()
+        shop.reports(f"the exclusion {text} matches no table")
+
+
+@scenario
+def the_rename_of_an_excluded_table_is_a_problem(shop):
+    shop.source(ITEMS + "create table secrets like items; create table tmp_items like items")
+    shop.capture = {"tables": ["shop.*", "!shop.secrets", "!shop.tmp_*"]}
+    shop.start_copy("items")
+    shop.apply("items", "rename table items to tmp_old, tmp_items to items")
+    shop.settle()
+    assert not shop.source_problems()
+    shop.source("rename table secrets to secrets_old")
+    shop.reports("the excluded table shop.secrets was renamed to shop.secrets_old")
+
+
+@scenario
 @only_on("mariadb")
 def a_database_in_another_case_is_a_problem(shop):
     shop.use_own_server("--lower-case-table-names=1")

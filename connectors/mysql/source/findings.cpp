@@ -156,14 +156,24 @@ void check_pattern(session& server, const cdc::table_filter::entry& entry,
     }
 }
 
-// A table that the user may not read needs no exclusion, and neither does a view.
-bool names_nothing(session& server, const cdc::table_filter::entry& entry) {
-    const auto name = parts_of(entry);
-    if (!is_literal(entry.of_schema ? name.database : name.table)) return false;
-    if (entry.of_schema) return lacks_database(server, name.database);
-    if (!is_literal(name.database)) return true;
+// For an exclusion that matches no listed table. It may name a view, a table that the user may not
+// read, or future tables.
+bool seems_misspelled(session& server, const cdc::table_filter& filter,
+                      const cdc::table_filter::entry& entry) {
+    auto name = parts_of(entry);
+    const bool names_table = is_literal(name.table) && !entry.of_schema;
+    if (!is_literal(name.database)) return names_table;
+    if (!names_table) name.table = probe_name;
     const auto shown = server.query("SHOW CREATE TABLE " + quoted_name(name));
-    return !shown && is_missing_table(shown.error());
+    if (!shown && shown.error().code == server_code::table_denied)
+        return std::ranges::none_of(filter.entries(), [&](const auto& each) {
+            return !each.exclude && each.matches(name.database, name.table);
+        });
+    if (!names_table) return lacks_database(server, name.database);
+    if (!shown || shown->empty()) return true;
+    // The server has found a table whose name has another case.
+    const auto& text = shown->front()[1];
+    return text.starts_with("CREATE TABLE") && !text.contains(" SEQUENCE=1");
 }
 
 // A misspelled exclusion publishes its table.
@@ -179,7 +189,7 @@ result<> check_exclusions(session& server, const source_settings& settings,
         into.push_back({.text = "the exclusion " + each.pattern.text() +
                                 " matches no table that the user can see",
                         .option = each.pattern.option()});
-        if (names_nothing(server, each)) into.back().misspelled = each;
+        if (seems_misspelled(server, settings.tables, each)) into.back().misspelled = each;
     }
     return {};
 }

@@ -505,6 +505,18 @@ void ddl_follower::check_origin(table_state& table, const table_state& former,
     }
 }
 
+// A table that replaces a captured one was excluded only while it was being filled.
+void ddl_follower::check_exclusion(const table_state& table, const table_name& former) {
+    const auto excludes = [&](const auto& each) {
+        return each.exclude && each.matches(former.database, former.table);
+    };
+    if (table.id != 0 || std::ranges::none_of(task_.settings.tables.entries(), excludes)) return;
+    task_.note_doubt("the excluded table " + former.text() + " was renamed to " +
+                     table.name.text() +
+                     ", which is captured; if its rows must stay private, exclude that name too, "
+                     "and delete its topic and copies");
+}
+
 void ddl_follower::take_name(const table_name& name, const table_state& former) {
     if (!task_.settings.captures(name)) return keep_rules(former, name);
     for (const auto& each : former.definition.value_or(table_definition()).columns)
@@ -526,6 +538,7 @@ void ddl_follower::take_name(const table_name& name, const table_state& former) 
             is_safe && !may_lack_rows ? row_effect::changes_values : row_effect::replaces_rows;
         return note_altered(table, effect, "was altered by an online schema change");
     }
+    check_exclusion(table, former.name);
     events_.renew(table, read_kind::definition);
     table.engine = former.engine;
     table.masks.has_former_name |= former.masks.has_former_name || former.topic.has_any_records();

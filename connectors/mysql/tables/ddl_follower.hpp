@@ -34,6 +34,7 @@ class ddl_follower {
     void rename(const statement& parsed);
     void check_origin(table_state& table, const table_state& former,
                       std::vector<std::string> expected);
+    void check_exclusion(const table_state& table, const table_name& former);
     void take_name(const table_name& name, const table_state& former);
     void keep_rules(const table_state& former, const table_name& name);
     void note_kept_rules(const table_state& table);
