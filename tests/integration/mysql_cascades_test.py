@@ -602,4 +602,16 @@ def an_unrelated_drop_is_no_cascade_through_a_new_parent(shop):
     assert not shop.source_problems()
 
 
+@scenario
+@only_on("mariadb", "8.0", "8.4")
+def a_new_grandchild_has_the_new_parent_of_its_parent(shop):
+    shop.capture = {"tables": ["shop.c", "shop.hub", "shop.marks"]}
+    misses_a_cascade(shop, CHAIN + """create table hub(id int primary key);
+        insert into hub values (1)""", """
+        alter table hub add foreign key(id) references m(k) on delete cascade;
+        alter table c add constraint g foreign key(id) references hub(id) on delete cascade;
+        delete from p where id = 1;
+        alter table c drop foreign key g; alter table m drop foreign key f""")
+
+
 main()

@@ -237,6 +237,12 @@ void cascade_watch::join_stored_keys() {
     report_hidden_cascades();
 }
 
+bool cascade_watch::has_unfollowed_keys(const table_name& name) const {
+    if (!task_.settings.captures(name)) return true;
+    const auto* table = task_.tables.find_known(name);
+    return table != nullptr && task_.statement_place() < table->keys_read_at;
+}
+
 // Whether a renamed table matters, and the stream has not followed all keys that lead to it.
 // `unfollowed` has such tables of the same statement.
 bool cascade_watch::brings_unfollowed_keys(const table_name& former, const table_name& name,
@@ -244,9 +250,7 @@ bool cascade_watch::brings_unfollowed_keys(const table_name& former, const table
     const bool matters = task_.settings.captures(name) || graph_.is_parent(name);
     if (!task_.settings.captures(former))
         return matters || task_.tables.find_shadowed(name) != nullptr;
-    const auto* table = task_.tables.find_known(former);
-    return matters && (std::ranges::count(unfollowed, former) > 0 ||
-                       (table != nullptr && task_.statement_place() < table->keys_read_at));
+    return matters && (std::ranges::count(unfollowed, former) > 0 || has_unfollowed_keys(former));
 }
 
 // The keys of these tables or their ancestors have come from the catalog, which may be ahead.
@@ -296,7 +300,7 @@ std::set<table_name> cascade_watch::unlinked_by(const statement& parsed) const {
 void cascade_watch::check_unfollowed_keys(const statement& parsed) {
     for (const auto& each : unlinked_by(parsed)) {
         auto* table = task_.tables.find(each);
-        if (table == nullptr || table->keys_read_at <= task_.statement_place()) continue;
+        if (table == nullptr || !has_unfollowed_keys(each)) continue;
         if (follow_cascade(*table)) continue;
         events_.note_difference(*table,
                                 "may have changed without events, by a cascade through a table "
@@ -344,7 +348,7 @@ result<bool> cascade_watch::follow(const statement& parsed) {
     // The catalog may have lost a new key again, and so would not lead to its parent.
     for (const auto& each : parsed.foreign_keys) {
         if (graph_.is_parent(each.parent)) names.push_back(each.parent);
-        if (!task_.settings.captures(each.parent)) unfollowed.push_back(parsed.tables.front());
+        if (has_unfollowed_keys(each.parent)) unfollowed.push_back(parsed.tables.front());
     }
     if (auto read = read_tables(std::move(names)); !read) return pass(read);
     if (auto noted = note_unfollowed_keys(unfollowed); !noted) return pass(noted);

@@ -42,6 +42,7 @@ class cascade_watch {
     void follow_unreadable_keys();
     void repair_descendants(const table_name& unreadable);
     void report_hidden_cascades();
+    bool has_unfollowed_keys(const table_name& name) const;
     bool brings_unfollowed_keys(const table_name& former, const table_name& name,
                                 const std::vector<table_name>& unfollowed) const;
     result<> note_unfollowed_keys(const std::vector<table_name>& names);
