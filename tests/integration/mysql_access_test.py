@@ -419,6 +419,8 @@ def other_exclusions_without_an_effect_are_problems(shop):
     shop.start_copy("items")
     for option, value, text in (("tables", ["!shpo.sec*"], "shpo.sec*"),
                                 ("table.exclude.list", "secrets", "secrets"),
+                                ("table.exclude.list", r"^shop\.secerts$", r"^shop\.secerts$"),
+                                ("tables", ["!shop.shop.items"], "shop.shop.items"),
                                 ("tables", ["!shop.items "], "shop.items ")):
         shop.capture = {option: value}
         shop.restart()
@@ -435,6 +437,10 @@ def the_rename_of_an_excluded_table_is_a_problem(shop):
     assert not shop.source_problems()
     shop.source("rename table secrets to secrets_old")
     shop.reports("the excluded table shop.secrets was renamed to shop.secrets_old")
+    shop.weir.stop()
+    shop.source("rename table tmp_old to _items_del; rename table _items_del to backup")
+    shop.run()
+    shop.reports("the excluded table shop._items_del was renamed to shop.backup")
 
 
 @scenario

@@ -162,7 +162,9 @@ bool seems_misspelled(session& server, const cdc::table_filter& filter,
                       const cdc::table_filter::entry& entry) {
     auto name = parts_of(entry);
     const bool names_table = is_literal(name.table) && !entry.of_schema;
-    if (!is_literal(name.database)) return names_table;
+    const bool has_wildcard = entry.pattern.text().find_first_of("*?[(|+") != std::string::npos;
+    if (!is_literal(name.database)) return names_table || !has_wildcard;
+    if (!has_wildcard && !names_table && !entry.of_schema) return true;
     if (!names_table) name.table = probe_name;
     const auto shown = server.query("SHOW CREATE TABLE " + quoted_name(name));
     if (!shown && shown.error().code == server_code::table_denied)

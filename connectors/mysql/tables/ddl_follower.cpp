@@ -510,7 +510,13 @@ void ddl_follower::check_exclusion(const table_state& table, const table_name& f
     const auto excludes = [&](const auto& each) {
         return each.exclude && each.matches(former.database, former.table);
     };
-    if (table.id != 0 || std::ranges::none_of(task_.settings.tables.entries(), excludes)) return;
+    const auto& settings = task_.settings;
+    // Wildcards skip the leftover of an online schema change, which may be an excluded table's.
+    const bool is_leftover =
+        !settings.captures(former) && settings.tables.captures(former.database, former.table);
+    if (!is_leftover && std::ranges::none_of(settings.tables.entries(), excludes)) return;
+    // The survey at the start lists a new table before the stream has had its rename.
+    if (table.definition || table.topic.definition_count > 0 || table.topic.has_changes) return;
     task_.note_doubt("the excluded table " + former.text() + " was renamed to " +
                      table.name.text() +
                      ", which is captured; if its rows must stay private, exclude that name too, "
