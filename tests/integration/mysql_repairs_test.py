@@ -558,4 +558,20 @@ def a_partition_that_is_rebuilt_between_two_chunks_is_read(shop):
     shop.equal("many")
 
 
+@scenario
+def the_remedy_for_another_type_works_for_the_key_of_a_view(shop):
+    shop.source(ITEMS + "update items set s = 'a'")
+    shop.add("totals", "s", 'select s, sum(n) as total from "shop.shop.items" group by s')
+    shop.start_copy(**{"from": ["totals"]})
+    shop.expect("select s, total from totals", ("a", 60))
+    shop.source("alter table items modify s varbinary(20)")
+    shop.run_remedy(shop.problem("delete the view's topic; reset the view"))
+    with shop.client() as client:
+        assert client.delete_topics(["totals"]) == {"totals": 0}
+    reset(shop, "totals")
+    reset(shop, "copy")
+    shop.expect("select encode(s, 'hex'), total from totals", ("61", 60))
+    shop.until(lambda: not shop.weir.trace("copy"), "no problem")
+
+
 main()
