@@ -477,4 +477,19 @@ def cutover_sets_simple_defaults_in_parentheses(shop):
     assert all(f"column {each} lacks the source's default" in text for each in ("joined", "later"))
 
 
+@full_scenario
+def cutover_sets_the_defaults_of_labels_in_any_charset(shop):
+    charsets = "binary", "latin1", "utf16", "utf8mb4 collate utf8mb4_bin"
+    tables = [f"t{number}" for number in range(len(charsets))]
+    for table, charset in zip(tables, charsets):
+        shop.source(f"""create table {table}(id int primary key,
+            kind enum('file', 'page') default 'page', several set('a', 'b') default 'a,b',
+            blank set('a') default '', odd enum('A', '0x41') default '0x41') charset {charset}""")
+    shop.start_copy(*tables)
+    verb(shop, "cutover", 0)
+    for table in tables:
+        assert shop.target(f"insert into shop.{table}(id) values (1) returning *") == [
+            (1, "page", "a,b", "", "0x41")], table
+
+
 main()

@@ -6,6 +6,7 @@
 #include "base/text/ascii.hpp"
 #include "base/text/lists.hpp"
 #include "base/text/numbers.hpp"
+#include "base/text/utf8.hpp"
 #include "connectors/mysql/model/engine.hpp"
 #include "connectors/mysql/server/column_type.hpp"
 
@@ -102,6 +103,14 @@ result<> correct_defaults(session& server, const table_name& name, table_definit
             column->initial = "0x" + base::to_hex(next.text);
     }
     return {};
+}
+
+// MySQL's catalog shows the default of an ENUM or SET in hexadecimal if its labels are binary.
+void decode_binary_label(column_definition& column) {
+    if (column.labels.empty() || column.charset != "binary") return;
+    if (!column.initial || !column.initial->starts_with("0x")) return;
+    column.initial = base::from_hex(column.initial->substr(2));
+    if (column.initial && !base::is_utf8(*column.initial)) column.initial.reset();
 }
 
 // MySQL's catalog escapes an expression as if it were in quotes.
@@ -219,6 +228,7 @@ result<described_table> describe_table(session& server, const table_name& name) 
                               server.is_mariadb()                    ? default_form::sql
                               : row[6].contains("DEFAULT_GENERATED") ? default_form::expression
                                                                      : default_form::value);
+        if (!server.is_mariadb()) decode_binary_label(*column);
         out.definition.columns.push_back(std::move(*column));
         if (row[7] == "PRI") marked.push_back(row[0]);
     }
