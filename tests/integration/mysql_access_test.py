@@ -432,15 +432,16 @@ def the_rename_of_an_excluded_table_is_a_problem(shop):
     shop.source(ITEMS + "create table secrets like items; create table tmp_items like items")
     shop.capture = {"tables": ["shop.*", "!shop.secrets", "!shop.tmp_*"]}
     shop.start_copy("items")
-    shop.apply("items", "rename table items to tmp_old, tmp_items to items")
+    shop.apply("items", """rename table items to tmp_old, tmp_items to items;
+        create table _items_del like items; rename table _items_del to earlier""")
     shop.settle()
     assert not shop.source_problems()
     shop.source("rename table secrets to secrets_old")
     shop.reports("the excluded table shop.secrets was renamed to shop.secrets_old")
     shop.weir.stop()
-    shop.source("rename table tmp_old to _items_del; rename table _items_del to backup")
+    shop.source("rename table tmp_old to _secrets_del; rename table _secrets_del to backup")
     shop.run()
-    shop.reports("the excluded table shop._items_del was renamed to shop.backup")
+    shop.reports("the excluded table shop._secrets_del was renamed to shop.backup")
 
 
 @scenario
