@@ -663,4 +663,50 @@ def a_repeated_gtid_follows_a_file_that_ends_in_zeros(shop):
     assert shop.ids("items", "c") == [4, 5, 6, 7] and not shop.source_problems()
 
 
+def prepare(shop, statement):
+    session = shop.cleanup.enter_context(shop.source.connect())
+    execute(session, f"xa start 'x'; {statement}; xa end 'x'; xa prepare 'x'")
+    return session
+
+
+@scenario
+@only_on("mariadb")
+def an_xid_is_used_again_after_an_unlogged_end(shop):
+    server = shop.use_own_server()
+    shop.source(ITEMS)
+    shop.start_copy("items")
+    prepare(shop, "insert ignore into items(id) values (1)")
+    shop.settle()
+    shop.source.close()
+    server.shut_down()
+    server.start()
+    for key, end in (5, "commit"), (6, "rollback"), (7, "commit"):
+        execute(prepare(shop, f"insert into items(id) values ({key})"), f"xa {end} 'x'")
+    shop.settle()
+    assert shop.ids("items", "c") == [5, 7]
+
+
+@scenario
+def an_accepted_purge_of_a_prepare_keeps_the_later_changes(shop):
+    server = shop.use_own_server(*([] if shop.server.is_mariadb else ["--gtid-mode=OFF"]))
+    shop.source(ITEMS + "grant lock tables on *.* to weir")
+    shop.start_copy("items")
+    prepared = prepare(shop, "insert into items(id) values (9)")
+    newest = shop.source("flush binary logs; show binary logs")[-1][0]
+    shop.apply("items", "insert into items(id) values (4)")
+    shop.weir.stop()
+    server.disconnect("weir")
+    shop.source("insert into items(id) values (5)")
+    execute(prepared, "xa rollback 'x'")
+    wait_for(lambda: shop.source(f"purge binary logs to '{newest}'; show binary logs")[0][0]
+             == newest, 120, "the prepare is purged")
+    shop.run()
+    shop.stops("XA RECOVER")
+    shop.capture = {"on_gap": "accept"}
+    shop.restart()
+    shop.streaming()
+    shop.settle()
+    assert shop.ids("items", "c") == [4, 5]
+
+
 main()

@@ -329,11 +329,20 @@ result<> assembler::keep(std::string_view bytes) {
     return kept ? result<>() : fail(kept.error(), error_kind::temporary);
 }
 
+assembler::prepared_list::iterator assembler::find_prepared(const std::string& xid) {
+    return std::ranges::find(prepared_, xid, &prepared_list::value_type::first);
+}
+
 result<> assembler::prepare(const event& next) {
     auto prepared = read_xa_prepare(next);
     if (!prepared) return damaged(next);
     if (!prepared->is_one_phase) {
         std::erase(xa_commits_, prepared->xid);
+        // An earlier transaction of this name has ended without an event, as at MariaDB's shutdown.
+        if (const auto earlier = find_prepared(prepared->xid); earlier != prepared_.end()) {
+            log_.forget(earlier->second.log);
+            prepared_.erase(earlier);
+        }
         current_.before = cursor_;
         // Its own GTID is delivered as an empty transaction.
         open_transaction empty = {.facts = {.id = current_.facts.id}, .log = ++last_number_};
@@ -344,8 +353,7 @@ result<> assembler::prepare(const event& next) {
 }
 
 void assembler::end_prepared(const statement& parsed) {
-    const auto found =
-        std::ranges::find(prepared_, parsed.name, &decltype(prepared_)::value_type::first);
+    const auto found = find_prepared(parsed.name);
     current_.has_begun = false;
     current_.facts.xid = parsed.name;
     if (parsed.is == verb::xa_commit) xa_commits_.push_back(parsed.name);

@@ -139,6 +139,7 @@ class assembler {
         std::uint64_t kept_events = 0;
         binlog_point before = {};  // set when it is prepared
     };
+    using prepared_list = std::vector<std::pair<std::string, open_transaction>>;
 
     result<std::string_view> without_checksum(std::string_view bytes);
     void advance(const event& next);
@@ -151,6 +152,7 @@ class assembler {
     result<> add_statement(statement parsed);
     result<> add_table_map(std::string_view bytes, const event& next);
     result<> add_rows(std::string_view bytes, const event& next);
+    prepared_list::iterator find_prepared(const std::string& xid);
     result<> prepare(const event& next);
     void end_prepared(const statement& parsed);
     result<> keep(std::string_view bytes);
@@ -177,7 +179,7 @@ class assembler {
     std::uint32_t last_number_ = 0;  // of logs and their parts
     // The tables of the current statement, by their ids.
     std::map<std::uint64_t, std::shared_ptr<const table_interest>> tables_;
-    std::vector<std::pair<std::string, open_transaction>> prepared_;  // by XID, oldest first
+    prepared_list prepared_;  // by XID, oldest first
     std::deque<std::string> xa_commits_;
 };
 

@@ -313,13 +313,25 @@ result<> opening::choose_position(const std::optional<error>& gap) {
     const auto verdict = judge_resume(stored, facts);
     if (verdict.is == waits)
         return fail(verdict.reason + "; waiting for the replica", error_kind::temporary);
+    const bool accepts = task_.settings.on_gap == cdc::gap_action::accept;
+    // The changes after `reached` may be whole. An XA COMMIT without its rows starts a repair.
+    if (accepts && stored.resume && (verdict.is == purged || (gap && verdict.is == continues))) {
+        task_.host.warn("cannot resume before the XA transactions that were prepared: " +
+                        (gap ? gap->text : verdict.reason) + "; continuing without their rows");
+        stored.resume.reset();
+        return choose_position(std::nullopt);
+    }
     using enum gap_extent;
     if (verdict.is != continues)
         return pass_gap(verdict.is == purged ? purged_files : whole_binlog, verdict.reason);
     if (stored.server.empty() || stored.server == facts.identity())
         stored.history.add(facts.history);
     if (gap)
-        return pass_gap(is_file_purged(stored, facts) ? purged_files : whole_binlog, gap->text);
+        return pass_gap(
+            is_file_purged(stored, facts) ? purged_files : whole_binlog,
+            gap->text + (stored.resume ? "; the source resumes before an XA transaction that was "
+                                         "prepared (see XA RECOVER)"
+                                       : ""));
     if (auto checked = check_successor(); !checked) return checked;
     const auto has_gtids = check_gtid_mode();
     if (!has_gtids && has_gtids.error().kind != error_kind::gap) return has_gtids;
