@@ -562,10 +562,15 @@ def a_partition_that_is_rebuilt_between_two_chunks_is_read(shop):
 def the_remedy_for_another_type_works_for_the_key_of_a_view(shop):
     shop.source(ITEMS + "update items set s = 'a'")
     shop.add("totals", "s", 'select s, sum(n) as total from "shop.shop.items" group by s')
-    shop.start_copy(**{"from": ["totals"]})
+    # The test's own reader of views would take the new topic for a repetition.
+    view = shop.views.pop("totals").text()
+    shop.more = view + shop.sink("copy", {"from": ["totals"], **EVOLVING})
+    shop.run()
     shop.expect("select s, total from totals", ("a", 60))
     shop.source("alter table items modify s varbinary(20)")
-    shop.run_remedy(shop.problem("delete the view's topic; reset the view"))
+    advice = shop.problem("empty the table; .*; delete the view's topic; reset the view")
+    shop.target("delete from totals")
+    shop.run_remedy(advice)
     with shop.client() as client:
         assert client.delete_topics(["totals"]) == {"totals": 0}
     reset(shop, "totals")

@@ -104,14 +104,16 @@ bool is_hashed_by_parent(const table_outline& outline, const std::string& column
            });
 }
 
-// Without a cast, the statement discards the column's values. A key cannot be null, so its table is
-// emptied instead.
-std::string retype_sql(const target_table& table, const target_column& column,
-                       const std::string& type, bool has_cast) {
+// Without a cast, the statement discards the column's values. A key cannot be null, so its table
+// must be empty.
+std::string retype_advice(const target_table& table, const target_column& column,
+                          const std::string& type, bool has_cast) {
     const auto* key = table.primary_key();
     const bool is_key = key != nullptr && std::ranges::count(key->columns, column.name) > 0;
-    return (is_key && !has_cast ? "DELETE FROM " + table.name.quoted() + "; " : "") +
-           "ALTER TABLE " + table.name.quoted() + " ALTER COLUMN " + column.quoted + " TYPE " +
+    return std::string(is_key && !has_cast
+                           ? "if this sink can write all its rows again, empty the table; "
+                           : "") +
+           "run: ALTER TABLE " + table.name.quoted() + " ALTER COLUMN " + column.quoted + " TYPE " +
            type + (has_cast ? "; " : " USING NULL; ");
 }
 
@@ -352,8 +354,8 @@ std::vector<std::string> mismatches_of(const outline_change& change, const targe
         if (is_misread || is_rounded)
             out.push_back("column " + each.name + " of table " + table.name.text() +
                           " has the type " + column.declared_type +
-                          ", which rounds or alters the source's values; run: " +
-                          retype_sql(table, column, type, !is_misread));
+                          ", which rounds or alters the source's values; " +
+                          retype_advice(table, column, type, !is_misread));
     }
     return out;
 }
@@ -401,8 +403,8 @@ std::vector<std::string> roundings_of(const outline_change& change, const target
             parses_text || is_encoded || is_nested || is_hexadecimal || is_misread;
         if (!is_altered && !rounds(column, each.base_type())) continue;
         out.push_back("column " + each.name + " of table " + table.name.text() + " has the type " +
-                      column.declared_type + ", which rounds or alters its new values; run: " +
-                      retype_sql(table, column, base_type, !lacks_cast));
+                      column.declared_type + ", which rounds or alters its new values; " +
+                      retype_advice(table, column, base_type, !lacks_cast));
         // Without a truncate event, the reset would also write the records of the former type.
         if (lacks_cast && change.now.is_view)
             out.back() += "delete the view's topic; reset the view, ";
