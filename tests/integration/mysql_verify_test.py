@@ -492,4 +492,14 @@ def cutover_sets_the_defaults_of_labels_in_any_charset(shop):
             (1, "page", "a,b", "", "0x41")], table
 
 
+@full_scenario
+@only_on("8.0", "8.4", "9")
+def cutover_refuses_defaults_of_labels_that_are_no_text(shop):
+    shop.source(r"""create table t(id int primary key, first enum(x'ff', 'c') not null,
+        zero enum('a', 'a\0b') default 'a\0b') charset binary""")
+    shop.start_copy("t")
+    text = verb(shop, "cutover", 1)
+    assert all(f"column {each} lacks the source's default" in text for each in ("first", "zero"))
+
+
 main()

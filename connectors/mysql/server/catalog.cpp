@@ -110,7 +110,10 @@ void decode_binary_label(column_definition& column) {
     if (column.labels.empty() || column.charset != "binary") return;
     if (!column.initial || !column.initial->starts_with("0x")) return;
     column.initial = base::from_hex(column.initial->substr(2));
-    if (column.initial && !base::is_utf8(*column.initial)) column.initial.reset();
+    // The catalog ends the default at a zero byte.
+    const auto has_zero = [](const std::string& label) { return label.contains('\0'); };
+    if (std::ranges::any_of(column.labels, has_zero) || !base::is_utf8(column.initial.value_or("")))
+        column.initial.reset();
 }
 
 // MySQL's catalog escapes an expression as if it were in quotes.

@@ -75,8 +75,12 @@ std::optional<column_definition> parse_column_type(std::string_view sql) {
     const bool is_fixed_binary = tokens.is("binary");
     tokens.take();
     std::vector<std::string> arguments;
-    while (tokens.accept("( ,"))
-        arguments.push_back(tokens.take().text);
+    while (tokens.accept("( ,")) {
+        // MySQL shows a binary label that is not UTF-8 as x'ff'. Other such labels have a "?".
+        const bool is_hexadecimal = tokens.accept("x");
+        auto text = tokens.take().text;
+        arguments.push_back(is_hexadecimal ? "?" : std::move(text));
+    }
     tokens.accept(")");
     const auto number = [&](std::size_t index) {
         return index < arguments.size()
