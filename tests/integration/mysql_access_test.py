@@ -439,9 +439,9 @@ def the_rename_of_an_excluded_table_is_a_problem(shop):
     shop.source("rename table secrets to secrets_old")
     shop.reports("the excluded table shop.secrets was renamed to shop.secrets_old")
     shop.weir.stop()
-    shop.source("rename table tmp_old to _secrets_del; rename table _secrets_del to backup")
+    shop.source("rename table tmp_old to _secrets_1_del; rename table _secrets_1_del to backup")
     shop.run()
-    shop.reports("the excluded table shop._secrets_del was renamed to shop.backup")
+    shop.reports("the excluded table shop._secrets_1_del was renamed to shop.backup")
 
 
 @scenario

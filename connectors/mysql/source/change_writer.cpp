@@ -160,9 +160,9 @@ result<> change_writer::begin(const transaction& committed) {
 void change_writer::repair_all() {
     for (auto& [name, table] : with_.task.tables.all()) {
         if (table.is_present)
-            with_.events.repair(
-                table, row_effect::replaces_rows,
-                "may have changed by an XA transaction that was prepared before the source began");
+            with_.events.repair(table, row_effect::replaces_rows,
+                                "may have changed by an XA transaction that was prepared before "
+                                "the source began, or before a gap");
     }
 }
 

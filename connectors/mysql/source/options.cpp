@@ -4,6 +4,7 @@
 #include <map>
 
 #include "base/json/value.hpp"
+#include "base/text/lists.hpp"
 #include "connect/cdc/rules/hashing.hpp"
 #include "connect/sdk/avro_output.hpp"
 #include "connect/sdk/confinement.hpp"
@@ -225,6 +226,22 @@ bool source_settings::captures(const table_name& name) const {
            std::ranges::any_of(tables.entries(), [&](const auto& each) {
                return each.pattern.text().ends_with("." + name.table);
            });
+}
+
+bool source_settings::excludes_rows_of(const table_name& name) const {
+    std::vector<std::string> candidates = {name.table};
+    // The tools put prefixes, suffixes and times around the original name, with underscores.
+    const auto parts = is_helper_table(name.table) ? base::split(name.table, '_')
+                                                   : std::vector<std::string_view>();
+    for (auto first = parts.begin(); first != parts.end(); ++first) {
+        for (auto last = first; last != parts.end(); ++last)
+            candidates.emplace_back(first->data(), last->data() + last->size());
+    }
+    return std::ranges::any_of(tables.entries(), [&](const auto& each) {
+        return each.exclude && std::ranges::any_of(candidates, [&](const auto& table) {
+                   return each.matches(name.database, table);
+               });
+    });
 }
 
 source_settings read_settings(const sdk::settings& from, const cdc::settings_problem& problem) {

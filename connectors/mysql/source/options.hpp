@@ -49,6 +49,8 @@ struct source_settings {
     std::size_t batch_records_max = 0;  // 0: by bytes alone
 
     bool captures(const table_name& name) const;
+    // Whether an exclusion matches the table, or the original of an online schema change's table.
+    bool excludes_rows_of(const table_name& name) const;
     bool has_column_rules() const {
         return !events.columns.included.empty() || !events.columns.hiding().empty();
     }

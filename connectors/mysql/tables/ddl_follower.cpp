@@ -507,16 +507,7 @@ void ddl_follower::check_origin(table_state& table, const table_state& former,
 
 // A table that replaces a captured one was excluded only while it was being filled.
 void ddl_follower::check_exclusion(const table_state& table, const table_name& former) {
-    // An online schema change leaves the rows of a table behind under such a name.
-    const auto& name = former.table;
-    const bool is_leftover =
-        name.starts_with('_') && (name.ends_with("_del") || name.ends_with("_old"));
-    const auto original = is_leftover ? name.substr(1, name.rfind('_') - 1) : name;
-    const auto excludes = [&](const auto& each) {
-        return each.exclude &&
-               (each.matches(former.database, name) || each.matches(former.database, original));
-    };
-    if (std::ranges::none_of(task_.settings.tables.entries(), excludes)) return;
+    if (!task_.settings.excludes_rows_of(former)) return;
     // The survey at the start lists a new table before the stream has had its rename.
     if (table.definition || table.topic.definition_count > 0 || table.topic.has_changes) return;
     task_.note_doubt("the excluded table " + former.text() + " was renamed to " +
