@@ -114,7 +114,10 @@ std::string retype_advice(const target_table& table, const target_column& column
                            ? "if this sink can write all its rows again, empty the table; "
                            : "") +
            "run: ALTER TABLE " + table.name.quoted() + " ALTER COLUMN " + column.quoted + " TYPE " +
-           type + (has_cast ? "; " : " USING NULL; ");
+           type +
+           (has_cast ? "; "
+                     : " USING NULL; this empties the column, so reset any other sink that writes "
+                       "it too; ");
 }
 
 }  // namespace
