@@ -433,7 +433,7 @@ def the_rename_of_an_excluded_table_is_a_problem(shop):
     shop.capture = {"tables": ["shop.*", "!shop.secrets", "!shop.tmp_*"]}
     shop.start_copy("items")
     shop.apply("items", """rename table items to tmp_old, tmp_items to items;
-        create table _items_del like items; rename table _items_del to earlier""")
+        create table _no_secrets_del like items; rename table _no_secrets_del to earlier""")
     shop.settle()
     assert not shop.source_problems()
     shop.source("rename table secrets to secrets_old")

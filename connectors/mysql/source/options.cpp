@@ -4,7 +4,7 @@
 #include <map>
 
 #include "base/json/value.hpp"
-#include "base/text/lists.hpp"
+#include "base/text/ascii.hpp"
 #include "connect/cdc/rules/hashing.hpp"
 #include "connect/sdk/avro_output.hpp"
 #include "connect/sdk/confinement.hpp"
@@ -27,15 +27,39 @@ void order_truncations(cdc::column_rules& rules) {
         rules.changes.push_back(std::move(rule));
 }
 
+// pt-online-schema-change cuts its names to the greatest length, and so loses their ends.
+bool is_cut_name(std::string_view name) {
+    constexpr std::size_t name_size_max = 64;
+    return name.starts_with('_') && name.size() == name_size_max;
+}
+
 // The tables of gh-ost, pt-online-schema-change and LHM.
 bool is_helper_table(std::string_view name) {
     if (name.starts_with("lhmn_") || name.starts_with("lhma_")) return true;
-    // pt-online-schema-change cuts its names to the greatest length, and so loses their ends.
-    constexpr std::size_t name_size_max = 64;
-    if (name.starts_with('_') && name.size() == name_size_max) return true;
+    if (is_cut_name(name)) return true;
     return name.size() > 5 && name.starts_with('_') &&
            std::ranges::any_of(std::array{"_gho", "_ghc", "_ghk", "_del", "_new", "_old"},
                                [&](auto end) { return name.ends_with(end); });
+}
+
+// The name of a helper table without what the tools add: a prefix, a suffix, and perhaps a time.
+std::vector<std::string> possible_originals(std::string_view name) {
+    constexpr std::string_view digits = "0123456789_";
+    if (!is_helper_table(name)) return {};
+    std::vector<std::string> out;
+    if (!name.starts_with('_')) {
+        name.remove_prefix(std::string_view("lhmn_").size());
+        return {std::string(name),
+                std::string(name.substr(std::min(name.find_first_not_of(digits), name.size())))};
+    }
+    for (name = name.substr(0, name.rfind('_')); name.starts_with('_');) {
+        name.remove_prefix(1);
+        out.emplace_back(name);
+        const auto last = name.rfind('_');
+        if (last != name.npos && name.find_first_not_of(digits, last) == name.npos)
+            out.emplace_back(name.substr(0, last));
+    }
+    return out;
 }
 
 class settings_reader : cdc::option_reader {
@@ -229,18 +253,14 @@ bool source_settings::captures(const table_name& name) const {
 }
 
 bool source_settings::excludes_rows_of(const table_name& name) const {
-    std::vector<std::string> candidates = {name.table};
-    // The tools put prefixes, suffixes and times around the original name, with underscores.
-    const auto parts = is_helper_table(name.table) ? base::split(name.table, '_')
-                                                   : std::vector<std::string_view>();
-    for (auto first = parts.begin(); first != parts.end(); ++first) {
-        for (auto last = first; last != parts.end(); ++last)
-            candidates.emplace_back(first->data(), last->data() + last->size());
-    }
+    auto candidates = possible_originals(name.table);
+    candidates.push_back(name.table);
     return std::ranges::any_of(tables.entries(), [&](const auto& each) {
-        return each.exclude && std::ranges::any_of(candidates, [&](const auto& table) {
-                   return each.matches(name.database, table);
-               });
+        if (!each.exclude) return false;
+        if (is_cut_name(name.table) && each.pattern.text().contains(base::trim(name.table, "_")))
+            return true;
+        return std::ranges::any_of(
+            candidates, [&](const auto& table) { return each.matches(name.database, table); });
     });
 }
 
