@@ -579,4 +579,17 @@ def the_remedy_for_another_type_works_for_the_key_of_a_view(shop):
     shop.until(lambda: not shop.weir.trace("copy"), "no problem")
 
 
+@scenario
+@only_on("8.0", "8.4", "9")
+def json_that_becomes_text_is_a_problem_without_exact(shop):
+    shop.source("""create table t(id int primary key, doc json); insert into t values (1, '{}')""")
+    shop.capture = {"format": "debezium"}
+    shop.start_copy(**{"schema.evolution": "basic"})
+    shop.expect("select id from t", 1)
+    shop.source("""alter table t modify doc longtext; insert into t values (2, '{"z":1,"b":2}')""")
+    shop.run_remedy(shop.problem("column doc .* rounds or alters its new values"))
+    reset(shop, "copy")
+    shop.expect("select doc from t where id = 2", '{"z":1,"b":2}')
+
+
 main()

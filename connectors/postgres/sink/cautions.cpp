@@ -68,13 +68,13 @@ bool is_text(std::string_view type) {
 
 // Whether the column changes the values of `now`, which has a text type.
 bool alters_text(const target_column& column, const outline_column& earlier,
-                 const outline_column& now, bool is_exact) {
+                 const outline_column& now, bool is_typed) {
     const auto stored = element_of(column.cast_type);
     if (column.is_array && !now.base_type().ends_with("[]")) return true;
     if (stored == "bpchar") return now.base_type() != column.base_type;
     if (is_text(stored) || column.family == type_family::json) return false;
-    // Without `exact`, a string is written to a JSON column as a JSON string.
-    if (column.family == type_family::jsonb) return is_exact;
+    // Only a string of an unknown type is written to a JSON column as a JSON string.
+    if (column.family == type_family::jsonb) return is_typed;
     if (column.family != type_family::other) return true;
     // An enum keeps or rejects a value. A type such as uuid may be the user's choice for text.
     return earlier.enum_name.empty() && !is_text(element_of(earlier.base_type()));
@@ -390,8 +390,8 @@ std::vector<std::string> roundings_of(const outline_change& change, const target
         const auto& base_type = each.base_type();
         const auto type = element_of(base_type);
         const auto stored = element_of(column.cast_type);
-        const bool parses_text =
-            is_text(type) && alters_text(column, *earlier, each, change.now.is_exact);
+        const bool is_typed = change.now.is_exact || change.now.is_view || is_captured;
+        const bool parses_text = is_text(type) && alters_text(column, *earlier, each, is_typed);
         const bool is_encoded = type != "bytea" && column.family == type_family::bytea;
         // A string that has become a union or a record.
         const bool is_nested = !is_captured && !change.now.is_view && earlier->type == "text" &&
