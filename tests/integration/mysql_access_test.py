@@ -405,10 +405,10 @@ def a_misspelled_database_is_a_problem_until_it_has_a_table(shop):
 @scenario
 def a_misspelled_exclusion_is_a_problem_until_it_matches(shop):
     shop.source(ITEMS + "create view recent as select 1")
-    shop.capture = {"tables": ["shop.*", "!shop.secrest", "!shop.tmp_*", "!shop.recent"]}
+    shop.capture = {"tables": ["shop.*", "!shop.secrest", "!shop.load_*", "!shop.recent"]}
     shop.start_copy("items")
     shop.reports("the exclusion shop.secrest matches no table")
-    assert "tmp_" not in shop.source_problems() and "recent" not in shop.source_problems()
+    assert "load_" not in shop.source_problems() and "recent" not in shop.source_problems()
     shop.source("create table secrest(id int primary key)")
     shop.until(lambda: not shop.source_problems(), "the problem has ended")
 
@@ -429,17 +429,17 @@ def other_exclusions_without_an_effect_are_problems(shop):
 
 @scenario
 def the_rename_of_an_excluded_table_is_a_problem(shop):
-    shop.source(ITEMS + "create table secrets like items; create table tmp_items like items")
-    shop.capture = {"tables": ["shop.*", "!shop.secrets", "!shop.tmp_*"]}
+    shop.source(ITEMS + "create table secrets like items; create table load_items like items")
+    shop.capture = {"tables": ["shop.*", "!shop.secrets", "!shop.load_*"]}
     shop.start_copy("items")
-    shop.apply("items", """rename table items to tmp_old, tmp_items to items;
+    shop.apply("items", """rename table items to load_gone, load_items to items;
         create table _no_secrets_del like items; rename table _no_secrets_del to earlier""")
     shop.settle()
     assert not shop.source_problems()
-    shop.source("rename table secrets to secrets_old")
-    shop.reports("the excluded table shop.secrets was renamed to shop.secrets_old")
+    shop.source("rename table secrets to secrets_kept")
+    shop.reports("the excluded table shop.secrets was renamed to shop.secrets_kept")
     shop.weir.stop()
-    shop.source("rename table tmp_old to _secrets_1_del; rename table _secrets_1_del to backup")
+    shop.source("rename table load_gone to _secrets_1_del; rename table _secrets_1_del to backup")
     shop.run()
     shop.reports("the excluded table shop._secrets_1_del was renamed to shop.backup")
 

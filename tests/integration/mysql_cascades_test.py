@@ -513,7 +513,8 @@ def a_restart_falls_between_a_new_parent_and_its_change(shop):
 CHAIN = """create table m(k int primary key,
         constraint f foreign key(k) references p(id) on delete cascade on update cascade);
     insert into m values (1);"""
-NEW_PARENT = "alter table c add foreign key(id) references m(k) on delete cascade on update cascade;"
+NEW_PARENT = """alter table c add foreign key(id) references m(k)
+    on delete cascade on update cascade;"""
 
 
 @scenario
@@ -557,7 +558,7 @@ def a_chain_of_renames_replaces_a_parent(shop):
 def a_parent_is_replaced_under_the_name_of_a_shadow(shop):
     shop.capture = {"tables": ["shop.*", "!shop.x"]}
     misses_a_cascade_of_a_replaced_parent(shop,
-                                          "rename table x to _m_new; rename table _m_new to m")
+                                          "rename table x to _m_gho; rename table _m_gho to m")
 
 
 @scenario
