@@ -82,7 +82,8 @@ double first_digits(const datum& of, int& exponent) {
 // As a decimal logarithm, for how many digits a result has in front of its point.
 double decimal_logarithm(const datum& of) {
     int exponent = 0;
-    return std::log10(first_digits(of, exponent)) + exponent;
+    const auto digits = first_digits(of, exponent);
+    return std::log10(digits) + exponent;
 }
 
 // Where the first digit of ln(of) stands, as Postgres estimates it.
