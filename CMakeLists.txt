@@ -1,6 +1,7 @@
 # Weir: one program for data integration and change data capture.
 # Each folder that has a CMakeLists.txt is one library; what it may link is what tests/tidy allows.
-cmake_minimum_required(VERSION 3.25)
+# The Debian packages and the image are built with Debian 12's CMake 3.25.
+cmake_minimum_required(VERSION 3.25...4.4)
 file(STRINGS base/version.hpp version REGEX "version = ")
 string(REGEX MATCH "[0-9]+[.][0-9]+[.][0-9]+" version "${version}")
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS base/version.hpp)
@@ -9,6 +10,7 @@ project(weir VERSION ${version} LANGUAGES C CXX)
 set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 set(WEIR_SANITIZE "" CACHE STRING "Sanitizers, comma separated, as clang names them")
 option(WEIR_FUZZ "Build the libFuzzer targets" OFF)

@@ -4,16 +4,16 @@ WORKDIR /src
 COPY tests/setup.sh tests/setup.sh
 RUN tests/setup.sh --with all
 COPY . .
-RUN cmake --preset release
-RUN cmake --build --preset release --target weir_installable
-RUN cpack --config build/release/CPackConfig.cmake
+RUN cmake --preset package
+RUN cmake --build --preset package --target weir_installable
+RUN cpack --config build/package/CPackConfig.cmake
 
 FROM debian:12-slim
 # A fixed user id keeps volumes readable when the image is rebuilt.
 RUN groupadd --gid 9092 weir && \
     useradd --uid 9092 --gid weir --home-dir /var/lib/weir --shell /usr/sbin/nologin weir
 COPY packaging/container/dpkg.cfg /etc/dpkg/dpkg.cfg.d/weir
-RUN --mount=from=build,source=/src/build/release/packages,target=/packages \
+RUN --mount=from=build,source=/src/build/package/packages,target=/packages \
     apt-get update && \
     DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends /packages/*.deb && \
     apt-get clean && rm -rf /var/lib/apt/lists/*

@@ -2,7 +2,7 @@
 # Arrow's libraries. `tests/setup.sh --with lake` unpacks those into WEIR_ARROW_DIR.
 set(WEIR_ARROW_DIR ${PROJECT_SOURCE_DIR}/build/arrow CACHE PATH "Apache Arrow, from its wheel")
 set(lake ${PROJECT_BINARY_DIR}/bin/connectors/lake)
-set(arrow ${WEIR_ARROW_DIR}/libarrow.so.2600 ${WEIR_ARROW_DIR}/libparquet.so.2600)
+set(arrow ${WEIR_ARROW_DIR}/libarrow.so.2700 ${WEIR_ARROW_DIR}/libparquet.so.2700)
 weir_optional_command(lake command)
 file(WRITE ${lake}/build_command "${command}")
 

@@ -1,8 +1,7 @@
 # WEIR_PRECOMPILE: the standard library, fmt and GoogleTest are parsed once, not once per source.
 # A precompiled header only fits sources with the same flags, so there is one for each kind.
 option(WEIR_PRECOMPILE "Precompile the headers that most sources include" ON)
-add_custom_target(weir_headers)
-if(NOT WEIR_PRECOMPILE OR NOT CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+if(NOT WEIR_PRECOMPILE)
   return()
 endif()
 
@@ -52,12 +51,14 @@ foreach(target ${targets})
     set_target_properties(${owner} PROPERTIES POSITION_INDEPENDENT_CODE ${is_plugin})
     target_precompile_headers(${owner} PRIVATE ${headers})
     target_compile_options(${owner} PRIVATE ${flags}
-                           "SHELL:-Xclang -fno-pch-timestamp")  # for ccache
+      "$<$<CXX_COMPILER_ID:Clang>:SHELL:-Xclang -fno-pch-timestamp>")  # for ccache
+    target_compile_definitions(${owner} PRIVATE FMT_SHARED)
     if(kind STREQUAL "test")
       find_package(GTest REQUIRED)
       target_link_libraries(${owner} PRIVATE GTest::gtest)  # for its definitions
     endif()
-    add_dependencies(weir_headers ${owner})
   endif()
+  # GCC ignores the header unless the macros that it tests are the same.
+  target_compile_definitions(${target} PRIVATE FMT_SHARED)
   target_precompile_headers(${target} REUSE_FROM ${owner})
 endforeach()

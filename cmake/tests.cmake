@@ -1,4 +1,5 @@
 # Declares tests. tests/README.md describes the tiers and the labels.
+set(WEIR_PYTHON ${PROJECT_SOURCE_DIR}/tests/python)
 
 # weir_add_test(NAME LABELS labels... COMMAND command... [FULL_ONLY] [TIMEOUT seconds]
 #               [ENVIRONMENT variables...] [PROPERTIES name value...]): registers a test with ctest.
@@ -29,7 +30,7 @@ endfunction()
 # weir_script_test(NAME SCRIPT ... as weir_add_test): a Python script that runs the program.
 # SCRIPT is a list of the path and its arguments.
 function(weir_script_test name script)
-  weir_add_test(${name} COMMAND /usr/bin/python3 ${script}
+  weir_add_test(${name} COMMAND ${WEIR_PYTHON} ${script}
                 ENVIRONMENT WEIR_BIN=$<TARGET_FILE:weir> ${ARGN})
 endfunction()
 
@@ -63,6 +64,8 @@ function(weir_test name)
   set_target_properties(${name} PROPERTIES
     RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
   target_link_libraries(${name} PRIVATE ${ARG_LINK} GTest::gtest GTest::gmock GTest::gtest_main)
+  # GCC warns of the `else` in GoogleTest's macros.
+  target_compile_options(${name} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-dangling-else>)
   weir_add_test(${name} LABELS unit COMMAND ${name})
 endfunction()
 

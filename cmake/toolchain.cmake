@@ -1,6 +1,6 @@
 # Compiler, linker, warnings and sanitizers: one place, the same for every folder.
-if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
-  message(FATAL_ERROR "GCC below 13 destroys lambdas inside co_await twice; use clang++-19")
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+  message(FATAL_ERROR "Weir needs GCC 16 or later; on a bare Debian 12, use clang++-19")
 endif()
 
 # With huge pages for its heap, the compiler is about a tenth faster.
@@ -13,9 +13,19 @@ if(CCACHE)
     CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime ${CCACHE})
 endif()
 
-add_compile_options(-pthread -Wall -Wextra -Werror -Wno-missing-field-initializers
-                    -Wno-missing-designated-field-initializers)
-add_link_options(-fuse-ld=lld-19)
+add_compile_options(-pthread -Wall -Wextra -Werror -Wno-missing-field-initializers)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  # GCC takes the sources of a unity group for headers, which must not use private types.
+  add_compile_options($<$<COMPILE_LANGUAGE:CXX>:-Wno-subobject-linkage>)
+  # These depend on the optimizer, and so may appear in library code with any update of GCC.
+  add_compile_options(-Wno-error=maybe-uninitialized -Wno-error=array-bounds
+                      -Wno-error=stringop-overflow -Wno-error=stringop-overread
+                      -Wno-error=free-nonheap-object -Wno-error=invalid-pch)
+  add_link_options(-fuse-ld=lld -B/usr/lib/llvm-19/bin)
+else()
+  add_compile_options(-Wno-missing-designated-field-initializers)
+  add_link_options(-fuse-ld=lld-19)
+endif()
 # The C library ignores the size that each inlined destructor would compute for operator delete.
 set(CMAKE_CXX_FLAGS_RELEASE "-O2 -fno-sized-deallocation")
 set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2 -g1")

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Corrects the links of the docs in PREFIX/share/doc/weir. A link to another file of the repository
 points to its installed copy; without one, it becomes plain text that names the file."""
 import posixpath

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Runs clang-format and clang-tidy on C++ files, ruff on Python files, and mypy on the Python
 files outside tests. Without arguments it checks the files that changed in the day up to HEAD's
 commit, and uncommitted changes, except files whose only change is a path. If the commit in
@@ -7,6 +7,7 @@ repeated on sources that have passed it."""
 import argparse
 import fcntl
 import hashlib
+import itertools
 import json
 import os
 import re
@@ -67,16 +68,21 @@ def files_in(path):
     return frozenset({path}).union(*(files_in(ROOT / each) for each in included))
 
 
-def narrowed(unit, command, wanted):
-    """The smallest source of a unity group that has all the wanted files, and the group's flags.
-    Returns None if no source has them all."""
+def narrowed(unit, wanted):
+    """The smallest source of a unity group that has all the wanted files, or else the group."""
     sources = [each for each in files_in(unit)
                if each.suffix == ".cpp" and wanted <= files_in(each)]
     if not sources or unit.suffix != ".cxx":
-        return None
+        return unit
+    return min(sources, key=lambda each: (each.stat().st_size, each))
+
+
+def parser_flags(command):
+    """Without GCC's warnings and precompiled headers, which clang cannot use."""
     words = shlex.split(command)
-    source = min(sources, key=lambda each: (each.stat().st_size, each))
-    return source, ["--", *words[1:words.index("-o")]]
+    return [word for before, word in itertools.pairwise(words)
+            if word.startswith(("-D", "-I", "-isystem", "-std=", "-pthread"))
+            or before == "-isystem"]
 
 
 def tidy_commands(names):
@@ -90,17 +96,17 @@ def tidy_commands(names):
         unit = max(units, key=lambda each: (
             sum(path.suffix == ".cpp" for path in files_in(each) & left),
             len(files_in(each) & left)))
-        flags = ["-p", BUILD]
+        flags = parser_flags(units[unit])
         if not files_in(unit) & left:  # not part of this build, as the example plugin
             unit = min(left)
             language = "-xc" if unit.suffix in (".c", ".h") else "-std=c++23"
-            flags = ["--", language, f"-I{ROOT}", f"-I{BUILD}/generated"]
-        elif smaller := narrowed(unit, units[unit], files_in(unit) & left):
-            unit, flags = smaller
+            flags = [language, f"-I{ROOT}", f"-I{BUILD}/generated"]
+        else:
+            unit = narrowed(unit, files_in(unit) & left)
         only = json.dumps([{"name": str(each)} for each in sorted(files_in(unit) & left)])
         left -= files_in(unit)
         yield ["clang-tidy-19", "--quiet", f"--load={BUILD}/tests/tidy/libweir_own_code.so",
-               "--checks=weir-own-code", f"--line-filter={only}", unit, *flags]
+               "--checks=weir-*", f"--line-filter={only}", unit, "--", *flags]
 
 
 def commands(names):
@@ -108,10 +114,9 @@ def commands(names):
         yield ["clang-format-19", "--dry-run", "-Werror", *cpp]
         yield from tidy_commands(cpp)
     if python := [name for name in names if name.endswith(".py")]:
-        interpreter = output_of("tests/peers/python.sh").strip()
-        yield [interpreter, "-m", "ruff", "check", "--no-cache", *python]
+        yield ["tests/python", "-m", "ruff", "check", "--no-cache", *python]
     if typed := [name for name in python if not name.startswith("tests/")]:
-        yield ["/usr/bin/python3", "-m", "mypy", "--strict", "--cache-dir=build/mypy", *typed]
+        yield ["tests/python", "-m", "mypy", "--strict", "--cache-dir=build/mypy", *typed]
 
 
 def proof_of(command):
@@ -119,7 +124,7 @@ def proof_of(command):
     if command[0] != "clang-tidy-19":
         return None
     unit = next(each for each in command if isinstance(each, Path))
-    inputs = [ROOT / ".clang-tidy", ROOT / "tests/tidy/own_code.cpp", *sorted(files_in(unit))]
+    inputs = [ROOT / ".clang-tidy", *sorted(ROOT.glob("tests/tidy/*.cpp")), *sorted(files_in(unit))]
     content = [repr(command).encode(), *(each.read_bytes() for each in inputs)]
     return PASSED / hashlib.sha256(b"\0".join(content)).hexdigest()
 

@@ -14,23 +14,21 @@ packages=(
   nlohmann-json3-dev openssl kcat curl postgresql-15 postgresql-client-15
 )
 tests=(
-  clang-format-19 clang-tidy-19 libclang-19-dev llvm-19-dev git mypy groff-base zsh iproute2
-  python3-confluent-kafka python3-kafka python3-venv python3-psycopg2 python3-yaml python3-h2
-  chromium chromium-driver python3-selenium
-  python3-pymysql
+  clang-format-19 clang-tidy-19 libclang-19-dev llvm-19-dev git groff-base zsh iproute2
+  python3-venv chromium chromium-driver
 )
 # The runtime needs the current libc, and an upgrade of its headers means a complete rebuild.
-sanitizers=(libclang-rt-19-dev llvm-19 python3-psycopg2)
+sanitizers=(libclang-rt-19-dev llvm-19 python3-venv)
 full=(debootstrap systemd percona-toolkit)
 # The packages of each optional connector: [NAME]="PACKAGE...".
 declare -A optional=([lake]="python3-pip" [iceberg]="python3-pip libroaring-dev libxxhash-dev"
                      # The other libraries are for the private MariaDB of tests and examples.
                      [mysql]="libmariadb-dev libaio1 liburing2 libnuma1 libedit2 libncurses6")
 # Apache Arrow, from the wheel of its makers, by the machine's architecture.
-arrow_version=26.0.1
+arrow_version=27.0.0
 declare -A arrow_hashes=(
-  [x86_64]=39cb0f2418282c24bea6ceda77b03e5a8f0a5766b63a8bf194d4e2a2c423548c
-  [aarch64]=22a96a225de107eb9acd1ad9a818198ca832df2a4c0952412f754a7ed2105a98)
+  [x86_64]=0502f77ea3847a587be5733d53be2e6ddc5ebebea47e75bd0803b62fc2c0df94
+  [aarch64]=f31c4913cc787c483612727d6464d8925271902d5d54f508f05f04cb30d0b4a4)
 arrow=$(dirname "${BASH_SOURCE[0]}")/../build/arrow
 wants_arrow=
 

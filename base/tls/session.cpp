@@ -1,6 +1,7 @@
 #include "base/tls/session.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/ensure.hpp"
 #include "base/tls/context.hpp"

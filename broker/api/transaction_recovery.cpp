@@ -125,7 +125,9 @@ io::task<void> recover_transactions(services& node) {
     }
     if (open.empty()) co_return;
     auto again = known_transactions(node, open);
-    for (const auto& [id, known] : co_await std::move(again)) {
+    // GCC 16 crashes at a co_await in the range of a loop.
+    const auto after = co_await std::move(again);
+    for (const auto& [id, known] : after) {
         const auto found = open.find({known.producer.id, known.producer.epoch});
         if (found != open.end() && !known.is_preparing()) {
             co_await adopt(node, id, known, found->second);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <utility>
 
 #include "base/text/glob.hpp"
 #include "base/text/lists.hpp"

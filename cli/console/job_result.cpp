@@ -1,6 +1,7 @@
 #include "cli/console/job_result.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/json/scanner.hpp"
 #include "cli/client/job_mode.hpp"

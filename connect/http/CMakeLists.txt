@@ -1,6 +1,6 @@
 add_subdirectory(client)
 
-find_package(Boost 1.81 REQUIRED)
+find_package(Boost 1.81 CONFIG REQUIRED)
 find_package(Threads REQUIRED)
 weir_library(weir_http
   COLD target.cpp router.cpp handler_pool.cpp server.cpp

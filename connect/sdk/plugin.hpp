@@ -73,10 +73,10 @@ class connector {
 
   private:
     static uint32_t flags_of(const option& of) {
-        return (of.required ? WEIR_OPTION_REQUIRED : 0U) |
-               (of.accepted ? WEIR_OPTION_ACCEPTED : 0U) |
-               (of.reads_files ? WEIR_OPTION_READS_FILES : 0U) |
-               (of.writes_files ? WEIR_OPTION_WRITES_FILES : 0U) | of.content;
+        return (of.required ? uint32_t{WEIR_OPTION_REQUIRED} : 0U) |
+               (of.accepted ? uint32_t{WEIR_OPTION_ACCEPTED} : 0U) |
+               (of.reads_files ? uint32_t{WEIR_OPTION_READS_FILES} : 0U) |
+               (of.writes_files ? uint32_t{WEIR_OPTION_WRITES_FILES} : 0U) | of.content;
     }
 
     std::deque<weir_option> options_;  // a deque keeps their addresses stable

@@ -142,9 +142,9 @@ struct source_functions {
             source_batch out;
             auto ended =
                 static_cast<source*>(task)->poll(std::chrono::milliseconds(timeout_ms), out);
-            batch->flags = (out.open ? WEIR_BATCH_OPEN : 0U) |
-                           (out.drained ? WEIR_BATCH_DRAINED : 0U) |
-                           (out.wakes ? WEIR_BATCH_WAKES : 0U);
+            batch->flags = (out.open ? uint32_t{WEIR_BATCH_OPEN} : 0U) |
+                           (out.drained ? uint32_t{WEIR_BATCH_DRAINED} : 0U) |
+                           (out.wakes ? uint32_t{WEIR_BATCH_WAKES} : 0U);
             batch->records = out.records.data();
             batch->record_count = static_cast<uint32_t>(out.records.size());
             batch->positions = out.positions.data();

@@ -1,7 +1,7 @@
 # A program with an embedded broker. A copy of this folder takes Weir from one of these places:
 #   cmake -B build                        an installed Weir (see CMAKE_PREFIX_PATH)
-#   cmake -B build -DWEIR_GIT_URL=URL     a git repository of Weir, compiled with CXX=clang++-19
-cmake_minimum_required(VERSION 3.25)
+#   cmake -B build -DWEIR_GIT_URL=URL     a git repository of Weir, compiled with GCC 16 or clang 19
+cmake_minimum_required(VERSION 3.25...4.4)
 project(embedded LANGUAGES CXX)
 
 set(WEIR_GIT_URL "" CACHE STRING "The git repository to fetch Weir from")

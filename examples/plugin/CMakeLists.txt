@@ -2,7 +2,7 @@
 #   cmake -B build                        an installed Weir (see CMAKE_PREFIX_PATH)
 #   cmake -B build -DWEIR_GIT_URL=URL     a git repository of Weir
 #   cmake -B build -DWEIR_SDK_DIR=DIR     a directory that contains connect/sdk
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 3.25...4.4)
 project(ticks LANGUAGES CXX)
 
 set(WEIR_GIT_URL "" CACHE STRING "The git repository to fetch Weir from")

@@ -37,7 +37,7 @@ function(weir_bench_test name)
   weir_add_test(${name} FULL_ONLY LABELS bench ENVIRONMENT WEIR_BIN=$<TARGET_FILE:weir>
                 COMMAND ${ARGN})
 endfunction()
-set(python /usr/bin/python3)
+set(python ${WEIR_PYTHON})
 set(results ${CMAKE_BINARY_DIR}/bench)
 weir_bench_test(bench_quick_kafka ${python} tests/bench/run.py --quick --systems weir-commit,kafka
                 --directory ${results}/bench_quick_kafka PROPERTIES PROCESSORS 2)

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env tests/python
 """Avro beside JSON: a snapshot of a table, a backlog of inserts, and a transform that reads the
 events of both. Time counts from the start of the process; CPU includes the embedded broker."""
 import contextlib

@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/env tests/python
 """Goal: noise is seen and repeated, failures and holes are told, tables add up.
 Method: runs written down before, fake processes, and one real process that disturbs."""
 import itertools

@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/env tests/python
 """Capture of Postgres beside Postgres's own limits, in the same run: a backlog of changes drained
 beside pg_recvlogical into /dev/null, a snapshot beside COPY, the time from a change to a consumer,
 from the start of the process to the first event.

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env tests/python
 """500 connectors on one worker: Weir compared with Kafka Connect. Half are FileStream sources and
 half are their sinks. A time ends when every sink has written its source's latest line."""
 import argparse

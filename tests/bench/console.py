@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env tests/python
 """console.py [ROUTE...]: the CPU time that an open console costs the server and the browser, with
 1,000 topics and 200 components. Every topic gets records, so the figures change with each poll.
 

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env tests/python
 """failover.py [embedded|weir|kafka] [PROGRAM]: how long a source and a transform deliver nothing
 when one of three workers is stopped, killed or frozen. Each fault hits each worker in turn."""
 import os

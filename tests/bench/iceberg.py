@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env tests/python
 """From Postgres to an Iceberg table in a directory, with everything on this machine: the first
 load, and a backlog of updates of random rows. Time counts from the start of Weir until it has
 committed and exited, so the updates include building the key index. DuckDB checks each result.

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env tests/python
 """The file sink alone on one core: typed records to Parquet, and JSON Lines to MinIO beside the
 same sink on a disk. The broker and MinIO share the other cores. Time counts from the start of the
 sink's process until it has finished its files and exited."""

@@ -249,11 +249,19 @@ def command_line(script):
     return " ".join(words)
 
 
+def compiler_of(program):
+    """Each compiler names itself in the section .comment, after those of the C library's files."""
+    comments = subprocess.run(["readelf", "--string-dump=.comment", program], text=True,
+                              capture_output=True, check=False).stdout
+    return "; ".join(line.partition("]")[2].strip() for line in comments.splitlines()
+                     if "GCC" in line or "clang" in line)
+
+
 def versions(root, weir):
     module = os.path.join(root, "tests/bench/kbench/go.mod")
     return {
         "weir": commit(root),
-        "compiler": first_line(["clang++-19", "--version"]),
+        "compiler": compiler_of(weir),
         "build": os.path.basename(os.path.dirname(os.path.dirname(os.path.abspath(weir)))),
         "java": first_line(["java", "-version"]),
         "go": first_line(["go", "version"]),

@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/env tests/python
 """Capture of MySQL 8.4 beside its peers, in one run: a backlog beside Debezium and mysqlbinlog, a
 snapshot beside mysqldump, the time from a commit to a consumer, and the memory for one huge
 transaction. docs/BENCHMARKS.md has the method.

@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/env tests/python
 """Weir's connectors beside those of others: tailing a file, the time from an append to a consumer,
 and topics to files and to an HTTP server. One command, one run, all numbers.
 

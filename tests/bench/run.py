@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/env tests/python
 """Weir beside Apache Kafka: one command, one run, all numbers (README.md says what each means).
 
     tests/bench/run.py --write-docs      the whole: about an hour on a quiet machine

@@ -2,6 +2,7 @@
 import os
 import struct
 import subprocess
+import sys
 import time
 from dataclasses import dataclass
 
@@ -9,7 +10,6 @@ import machine
 import recorder
 
 HERE = os.path.dirname(os.path.abspath(__file__))
-PYTHON = "/usr/bin/python3"  # whose packages tests/setup.sh installs
 SMALL, LARGE = 100, 1024  # bytes of a value
 TRANSACTIONS = (100, 1000)  # records in one
 FULL_MATRIX = [(size, acks, partitions) for size in (SMALL, LARGE) for acks in ("1", "all")
@@ -169,7 +169,7 @@ class Bench:
 
     def produce_with_librdkafka(self, size, count):
         self.measure(f"librdkafka produce {size} B", lambda attempt: recorder.run_json([
-            PYTHON, os.path.join(HERE, "rdk_produce.py"), "--brokers", self.node.address,
+            sys.executable, os.path.join(HERE, "rdk_produce.py"), "--brokers", self.node.address,
             "--watch-pids", str(self.node.pid), "--topic", f"rdk-{size}-{attempt}",
             "--record-size", str(size), "--count", str(count)], still_wanted=self.node.alive))
 

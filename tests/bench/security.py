@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env tests/python
 """The cost of TLS 1.3 in Weir and Apache Kafka, and the cost of 10,000 ACLs in Weir.
 Needs an otherwise idle machine. Prints the medians as Markdown."""
 import argparse

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env tests/python
 """Measures every row of the README's Performance table with one program on one machine, each beside
 the fastest peer. The other scripts of this folder take the measurements.
 

@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/env tests/python
 """The Postgres sink compared with logical replication and Debezium's JDBC sink: the first load, a
 backlog of changes and latency. Also an exact snapshot compared with COPY, and the cost of cuts.
 The parts wide-weir and wide-logical copy 50 wide tables instead of one narrow table.

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env tests/python
 """Three nodes of Weir beside three of Apache Kafka: 3 replicas, min ISR 2, acks=all."""
 import argparse
 import contextlib

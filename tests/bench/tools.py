@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/env tests/python
 """What a call of Kafka's command line tools takes, as links to the program: from before the process
 is started until it has ended, against a node on the same machine. The tools take turns.
 

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env tests/python
 """The 22 queries of TPC-H as views of captured tables, beside PostgreSQL running them again. Each
 view must equal PostgreSQL's result after its load and after the transactions.
 docs/BENCHMARKS.md has the method.

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env tests/python
 """A SQL transform beside Kafka Streams: the same records, the same broker, in turn. JSON in, a
 filter that half of the records pass, five columns, JSON out; exactly once, one thread each.
 Rate and CPU count from a fifth of the input on, so that the JVM's start and warm-up do not."""

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env tests/python
 """Stateful transforms: a windowed count beside Kafka Streams, five Nexmark queries beside Flink,
 latency from a database, restoring state, and a state larger than memory. docs/BENCHMARKS.md has
 the method.

@@ -20,6 +20,6 @@ endif()
 
 if(NOT WEIR_SANITIZE AND NOT WEIR_FUZZ)
   weir_add_test(outside_plugin_test LABELS packaging
-    COMMAND /usr/bin/python3 tests/conformance/outside_plugin_test.py ${CMAKE_BINARY_DIR}
+    COMMAND ${WEIR_PYTHON} tests/conformance/outside_plugin_test.py ${CMAKE_BINARY_DIR}
             $<TARGET_FILE:connector_check> ${CMAKE_CXX_COMPILER} $<TARGET_FILE:weir>)
 endif()

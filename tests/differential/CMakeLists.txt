@@ -12,7 +12,7 @@ if(WEIR_SANITIZE)
   set(view_seeds 6)
 endif()
 weir_add_test(views_differential_test LABELS sql TIMEOUT 1800
-              COMMAND /usr/bin/python3 tests/differential/views_differential_test.py ${view_seeds}
+              COMMAND ${WEIR_PYTHON} tests/differential/views_differential_test.py ${view_seeds}
               ENVIRONMENT WEIR_VIEW_DRIVER=$<TARGET_FILE:view_driver>)
 if(WEIR_SANITIZE)
   return()

@@ -11,7 +11,7 @@ if(WEIR_SANITIZE STREQUAL "thread")
   foreach(name restart kcat metrics crash crash_transactions cluster topic_churn
                security_quotas security_sasl security_tls)
     weir_add_test(${name}_test
-      COMMAND /usr/bin/python3 tests/integration/${name}_test.py ${${name}_arguments}
+      COMMAND ${WEIR_PYTHON} tests/integration/${name}_test.py ${${name}_arguments}
       ENVIRONMENT WEIR_BIN=$<TARGET_FILE:weir_broker_only> KAFKA_WEIR_SHARDS=4
                   TSAN_OPTIONS=suppressions=${CMAKE_CURRENT_SOURCE_DIR}/tsan.supp
       PROPERTIES ${${name}_properties})
@@ -114,7 +114,7 @@ weir_integration_tests("lake;iceberg" iceberg_connect iceberg_rows iceberg_commi
   iceberg_edits)
 weir_integration_tests("lake;iceberg;full_only" iceberg_aging)
 set_tests_properties(iceberg_aging_test PROPERTIES TIMEOUT 3600)
-weir_add_test(lake_minio_test COMMAND /usr/bin/python3 tests/integration/lake_s3_test.py
+weir_add_test(lake_minio_test COMMAND ${WEIR_PYTHON} tests/integration/lake_s3_test.py
   ENVIRONMENT WEIR_BIN=$<TARGET_FILE:weir> WEIR_STORE=minio LABELS integration lake full_only)
 weir_integration_tests("kafka;pipeline" pipeline_kafka)
 weir_integration_tests("kafka;sql" transform_crash)

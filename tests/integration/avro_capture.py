@@ -4,9 +4,7 @@ import io
 import json
 import math
 import struct
-import sys
 
-import cluster  # noqa: F401 (restarts the program in the environment that has fastavro)
 
 # isort: split
 import fastavro
@@ -16,8 +14,6 @@ from confluent_kafka.serialization import SerializationContext
 
 from postgres_capture import Capture, TopicReader
 from schema_registry import Registry
-
-sys.path.append("/usr/lib/python3/dist-packages")  # that environment lacks Debian's psycopg2
 
 AVRO = {"converter": "avro", "key_converter": "avro"}
 CONNECT_TYPES = {"int": "int32", "long": "int64", "record": "struct"}

@@ -4,7 +4,6 @@ import decimal
 import json
 import os
 
-import cluster  # noqa: F401 (restarts the program in the environment that has fastavro)
 
 # isort: split
 from confluent_kafka import Producer

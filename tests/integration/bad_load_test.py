@@ -69,7 +69,8 @@ class Flood:
     """Another process that floods, so that it does not slow down those who watch."""
 
     def __init__(self, *arguments):
-        self.process = multiprocessing.Process(target=flood, args=arguments, daemon=True)
+        self.process = multiprocessing.get_context("fork").Process(target=flood, args=arguments,
+                                                                   daemon=True)
 
     def __enter__(self):
         self.process.start()

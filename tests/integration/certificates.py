@@ -75,6 +75,7 @@ class Authority:
         self.key = str(self.directory / f"{name}.key")
         signer = ("-CA", parent.cert, "-CAkey", parent.key) if parent else ()
         run("openssl", "req", "-x509", "-newkey", *ELLIPTIC, "-nodes", "-subj", f"/CN={name}",
+            "-addext", "keyUsage=critical,keyCertSign,cRLSign",  # Python's default context needs it
             "-days", "3650", "-keyout", self.key, "-out", self.cert, *signer)
         self.chain: bytes = pathlib.Path(self.cert).read_bytes() + parent.chain if parent else b""
 

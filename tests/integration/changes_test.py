@@ -4,6 +4,7 @@ and printed as the arguments that repeat it. README.md describes the options."""
 import argparse
 import concurrent.futures
 import itertools
+import multiprocessing
 import os
 import random
 import sys
@@ -172,7 +173,8 @@ def main():
     first, _, last = ("1" if options.script is not None else options.seeds).partition("-")
     seeds = range(int(first), sys.maxsize if options.minutes else int(last or first) + 1)
     deadline = time.monotonic() + 60 * (options.minutes or float("inf"))
-    with concurrent.futures.ProcessPoolExecutor(options.jobs) as pool:
+    forking = multiprocessing.get_context("fork")
+    with concurrent.futures.ProcessPoolExecutor(options.jobs, forking) as pool:
         shares = [pool.submit(run_share, seeds[at::options.jobs], options, deadline)
                   for at in range(options.jobs)]
         results = [each.result() for each in shares]

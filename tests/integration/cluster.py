@@ -23,16 +23,6 @@ QUICK_CLIENT = {"reconnect.backoff.ms": 10, "reconnect.backoff.max.ms": 50, "ret
                 "topic.metadata.refresh.fast.interval.ms": 20, "log_level": 0}
 
 
-# Before 2.3, librdkafka can fail fatally when a request times out while the leader changes (its
-# issue 4438). The program therefore starts again with the clients of tests/peers.
-if confluent_kafka.libversion()[1] < 0x02030000:
-    found = subprocess.run([os.path.join(os.path.dirname(__file__), "../peers/python.sh")],
-                           stdout=subprocess.PIPE, text=True, check=False)
-    if found.returncode != 0:
-        sys.exit(found.returncode)
-    os.execv(found.stdout.strip(), [found.stdout.strip(), *sys.argv])
-
-
 class Member(Node):
     def __init__(self, number, roles="broker,controller"):
         super().__init__()

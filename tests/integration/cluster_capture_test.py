@@ -3,15 +3,11 @@ file, and the slot is dropped only when no node has the source. Method: three no
 each, and a private Postgres."""
 import json
 import signal
-import sys
 
 
 from cluster import Cluster, write_file
 from node import WEIR, wait_for
 from reading import read_to_end
-
-# `cluster` may have switched to the Python of tests/peers, which lacks Debian's psycopg2.
-sys.path.append("/usr/lib/python3/dist-packages")
 from postgres_server import Postgres, needs_postgres
 
 

@@ -10,16 +10,6 @@ from node import wait_for, write_text
 from workers import SECONDS, Worker
 
 
-def use_clients_environment():
-    script = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../peers/python.sh")
-    done = subprocess.run([script], stdout=subprocess.PIPE, text=True, check=False)
-    if done.returncode != 0:
-        sys.exit(done.returncode)
-    python = done.stdout.strip()
-    if os.path.abspath(python) != os.path.abspath(sys.executable):
-        os.execve(python, [python, *sys.argv], {**os.environ, "no_proxy": "*"})
-
-
 def kafka_connect_py(worker, config):
     from kafka_connect import KafkaConnect
 
@@ -80,7 +70,7 @@ def needs_of_kcctl(rest):
 
 
 def main():
-    use_clients_environment()
+    os.environ["no_proxy"] = "*"
     with Worker() as worker:
         config = {"connector.class": FILE_SOURCE, "file": worker.files + "/in.txt",
                   "topic": "lines"}

@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/env tests/python
 """Goal: 500 connectors on one node start within 5 s, need less than 500 MiB, and do not disturb
 each other. Method: pairs of file connectors, from a pipeline file and by REST. Without --full there
 are 40, by REST."""

@@ -98,11 +98,17 @@ def fetches_the_broker(_home):
         assert run("embedded/fetched/embedded").endswith("stopped\n")
 
 
+def compiler_of(build, language):
+    settings = max(build.glob(f"CMakeFiles/*/CMake{language}Compiler.cmake"), key=os.path.getmtime)
+    return re.search(rf'set\(CMAKE_{language}_COMPILER "(.*)"', settings.read_text())[1]
+
+
 def main():
     with tempfile.TemporaryDirectory(prefix="weir-install.") as directory:
         home = Path(directory).resolve()
         os.chdir(home)
-        os.environ.setdefault("CXX", "clang++-19")
+        # The installed library needs the standard library with which it was compiled.
+        os.environ.update(CC=compiler_of(BUILD, "C"), CXX=compiler_of(BUILD, "CXX"))
         os.environ.update(TMPDIR=directory, CMAKE_GENERATOR="Ninja")
         for each in (installs, links_of_the_docs_lead_somewhere, builds_the_examples,
                      finds_plugins_beside_the_program, reports_a_missing_broker_library,

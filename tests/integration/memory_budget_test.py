@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/env tests/python
 """Goal: 500 connectors with a backlog stay under 400 MiB, and the budget stops no task. Method: all
 connectors get their backlog at once, and VmHWM is read; without --full there are 40, with a budget
 in proportion. Other scenarios run on the smallest budget."""

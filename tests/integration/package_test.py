@@ -27,7 +27,7 @@ FILES = """include/connect/abi/plugin.h include/connect/sdk/plugin.hpp lib/libwe
 
 def build_package():
     assert container_steps.run_build_stage() == steps("Build the package")
-    return max(SOURCE.glob("build/release/packages/weir_*.deb"), key=os.path.getmtime)
+    return max(SOURCE.glob("build/package/packages/weir_*.deb"), key=os.path.getmtime)
 
 
 def install_package(root, package):

@@ -1,13 +1,9 @@
 """Goal: the copy stays consistent when the source and the sink move between nodes.
 Method: a random history (sync_history.py) on three nodes, which are killed in turn."""
 import itertools
-import sys
 
 from cluster import Cluster, write_file
 from node import WEIR
-
-# `cluster` may have switched to the Python of tests/peers, which lacks Debian's psycopg2.
-sys.path.append("/usr/lib/python3/dist-packages")
 from sync_history import SINK, SOURCE, History
 from sync_pair import Sync, main, scenario
 

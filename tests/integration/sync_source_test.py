@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env tests/python
 """Goal: the source writes the definitions, truncate events and loading topics that keep a copy
 equal, and SQL reads the exact format. Method: real servers; the topics, the cuts and the copy."""
 import contextlib

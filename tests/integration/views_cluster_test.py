@@ -1,13 +1,9 @@
 """Goal: a stateful transform moves to another node with its state.
 Method: under the load of views_faults.py, the node that runs a transform is killed or frozen."""
 import signal
-import sys
 
 from cluster import Cluster, write_file
 from node import WEIR
-
-# `cluster` may have switched to the Python of tests/peers, which lacks Debian's psycopg2.
-sys.path.append("/usr/lib/python3/dist-packages")
 from sync_pair import main, scenario
 from views_faults import survive
 from views_pipeline import Views

@@ -17,7 +17,7 @@ add_custom_command(OUTPUT planted.cpp DEPENDS plant.py DEPFILE planted.d
           ${PROJECT_SOURCE_DIR}/broker)
 add_executable(weir_sim_planted main.cpp ${CMAKE_CURRENT_BINARY_DIR}/planted.cpp)
 target_link_libraries(weir_sim_planted PRIVATE weir_simulation)
-target_compile_options(weir_sim_planted PRIVATE -O0)
+target_compile_options(weir_sim_planted PRIVATE -O0 -Wno-misleading-indentation)
 target_link_options(weir_sim_planted PRIVATE LINKER:--allow-multiple-definition)
 set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/planted.cpp PROPERTIES
   SKIP_UNITY_BUILD_INCLUSION ON)
@@ -33,6 +33,6 @@ weir_add_test(sim_seeds LABELS sim cluster COMMAND weir_sim 1 300)
 weir_add_test(sim_more_seeds FULL_ONLY LABELS sim cluster COMMAND weir_sim 301 1700 2
               PROPERTIES PROCESSORS 2)
 weir_add_test(sim_test LABELS sim cluster
-  COMMAND /usr/bin/python3 tests/sim/sim_test.py $<TARGET_FILE:weir_sim>
+  COMMAND ${WEIR_PYTHON} tests/sim/sim_test.py $<TARGET_FILE:weir_sim>
           $<TARGET_FILE:weir_sim_planted>)
 add_subdirectory(herder)

@@ -43,7 +43,7 @@ struct expression {
     int at = -1;     // where it begins in the statement
     datum constant;  // what it views lives as long as the binder's memory
     std::uint32_t index = 0;
-    const function* function = nullptr;
+    const struct function* function = nullptr;
     call_function run = nullptr;
     bool is_all = false;
     bool fails = false;  // whatever the row is

@@ -141,8 +141,8 @@ void note_missing_offsets(section& source, const saved_connector& saved, bool is
 void plan_source(section& source, const saved_connector& saved, const flat_config& worker) {
     const bool is_debezium = source.translated.class_name.starts_with("io.debezium.");
     const auto member = is_debezium ? option_text(source, "topic.prefix") : source.value("file");
-    const auto partition =
-        member.empty() ? json() : json::object({{is_debezium ? "server" : "filename", member}});
+    json partition;
+    if (!member.empty()) partition = json::object({{is_debezium ? "server" : "filename", member}});
     if (is_debezium) keep_records(source);
     keep_headers(source);
     auto start = current_offsets(source, saved.offsets, partition);

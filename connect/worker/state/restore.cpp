@@ -1,5 +1,7 @@
 #include "connect/worker/state/restore.hpp"
 
+#include <utility>
+
 #include <fmt/format.h>
 
 #include "base/format_version.hpp"

@@ -8,7 +8,11 @@
 #include <cerrno>
 #include <map>
 #include <mutex>
+// libpqxx 6 includes <ciso646>, of which GCC warns.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wcpp"
 #include <pqxx/basic_connection>
+#pragma GCC diagnostic pop
 #include <pqxx/connectionpolicy>
 #include <pqxx/nontransaction>
 #include <pqxx/tablewriter>

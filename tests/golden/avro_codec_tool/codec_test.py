@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/env tests/python
 """Goal: the converter `avro` writes Java's schemas and bytes, and agrees with fastavro.
 Method: recorded output of Apicurio's AvroData; random values in both directions.
 Usage: codec_test.py CONVERT_PROGRAM [--write]"""
@@ -81,9 +81,6 @@ def values_agree_with_fastavro():
 
 
 def main():
-    python = peer("python.sh")
-    if not os.path.samefile(sys.prefix, pathlib.Path(python).parents[1]):
-        os.execv(python, [python, *sys.argv])
     if "--write" in sys.argv:
         RECORDED.write_bytes(java_output())
     values_agree_with_fastavro()

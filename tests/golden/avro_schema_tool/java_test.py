@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/env tests/python
 """Goal: Weir accepts, prints and compares schemas as Apache Avro's Java library does.
 Method: the library judges random pairs. The first of them must equal the recorded file, and the
 test program must pass on all of them. Usage: java_test.py TEST_PROGRAM [--write]"""

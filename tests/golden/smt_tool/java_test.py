@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/env tests/python
 """Goal: the golden files of the transforms and converters are what Kafka's own classes answer.
 Method: cases are made by the script, run by these classes, and compared with the files; with
 --write they become the files. Skipped, loudly, without Java or Maven."""

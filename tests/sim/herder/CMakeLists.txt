@@ -19,5 +19,5 @@ foreach(program weir_herder_sim weir_herder_sim_planted)
 endforeach()
 
 weir_add_test(herder_sim_test LABELS sim herder
-  COMMAND /usr/bin/python3 tests/sim/herder/herder_sim_test.py $<TARGET_FILE:weir_herder_sim>
+  COMMAND ${WEIR_PYTHON} tests/sim/herder/herder_sim_test.py $<TARGET_FILE:weir_herder_sim>
           $<TARGET_FILE:weir_herder_sim_planted>)

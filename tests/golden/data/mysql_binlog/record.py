@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env tests/python
 """Records the binlogs of this folder, one event per line in hexadecimal. The first line is the
 rotate event that names the file. Run it from the repository's root."""
 import os

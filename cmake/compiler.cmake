@@ -1,0 +1,20 @@
+# The toolchain file of the preset `release`: GCC 16 or later. A bare Debian 12 has no such GCC, and
+# gets the clang with which the Debian packages are built.
+function(weir_is_recent_gcc result path)
+  execute_process(COMMAND ${path} -dumpfullversion OUTPUT_VARIABLE version ERROR_QUIET)
+  if(NOT version VERSION_GREATER_EQUAL 16)
+    set(${result} FALSE PARENT_SCOPE)
+  endif()
+endfunction()
+
+if(NOT CMAKE_CXX_COMPILER)
+  find_program(WEIR_GXX NAMES g++ g++-16 VALIDATOR weir_is_recent_gcc)
+  find_program(WEIR_GCC NAMES gcc gcc-16 VALIDATOR weir_is_recent_gcc)
+  if(WEIR_GXX AND WEIR_GCC)
+    set(CMAKE_CXX_COMPILER ${WEIR_GXX})
+    set(CMAKE_C_COMPILER ${WEIR_GCC})
+  else()
+    set(CMAKE_CXX_COMPILER clang++-19)
+    set(CMAKE_C_COMPILER clang-19)
+  endif()
+endif()
