@@ -63,8 +63,8 @@ class typed_call final : public api_call {
         handling_ = handler_(context, std::move(*request));
         return {};
     }
-    std::coroutine_handle<> await_suspend(std::coroutine_handle<> awaiting) override {
-        return denial_ ? awaiting : handling_.start(awaiting);
+    bool await_suspend(std::coroutine_handle<> awaiting) override {
+        return !denial_ && handling_.start(awaiting);
     }
     void encode_response(protocol::writer& out, std::int16_t version,
                          std::int32_t throttle_time_ms) override {

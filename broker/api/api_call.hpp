@@ -19,7 +19,7 @@ class api_call {
     void refuse_with(error_code error) { refusal_ = error; }
     // Awaiting the call runs the handler.
     static bool await_ready() { return false; }
-    virtual std::coroutine_handle<> await_suspend(std::coroutine_handle<> awaiting) = 0;
+    virtual bool await_suspend(std::coroutine_handle<> awaiting) = 0;
     void await_resume() {}
     virtual void encode_response(protocol::writer& out, std::int16_t version,
                                  std::int32_t throttle_time_ms) = 0;

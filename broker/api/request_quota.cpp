@@ -74,19 +74,6 @@ void request_quota::pause(std::int32_t pause_ms) {
     until = std::max(until, context_.node.shard.now() + std::chrono::milliseconds(pause_ms));
 }
 
-// Waiting uses no thread, so the handler is timed until it first waits. If it never does, the
-// request has ended and this object is gone when resume() returns.
-std::coroutine_handle<> request_quota::run_timed(std::coroutine_handle<> handler) {
-    bool has_finished = false;
-    has_finished_ = &has_finished;
-    handler.resume();
-    if (!has_finished) {
-        has_finished_ = nullptr;
-        charge_time();
-    }
-    return std::noop_coroutine();
-}
-
 void request_quota::charge_time() {
     if (!timed_since_) return;
     const std::chrono::duration<double, std::centi> percent_of_second =
@@ -96,7 +83,6 @@ void request_quota::charge_time() {
 }
 
 std::int32_t request_quota::finish() {
-    if (has_finished_ != nullptr) *has_finished_ = true;
     charge_time();
     if (!mutations_.empty() && !may_refuse_mutations(context_)) charge(quota_kind::mutation, 0);
     pause(pause_ms_);  // the client counts it from the response (KIP-219)

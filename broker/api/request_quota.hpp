@@ -23,9 +23,12 @@ class request_quota {
 
     // Awaiting it runs the handler, pauses the connection and returns throttle_time_ms.
     static bool await_ready() { return false; }
-    std::coroutine_handle<> await_suspend(std::coroutine_handle<> awaiting) {
-        const auto handler = call_.await_suspend(awaiting);
-        return timed_since_ ? run_timed(handler) : handler;
+    bool await_suspend(std::coroutine_handle<> awaiting) {
+        const bool is_timed = timed_since_.has_value();
+        const bool waits = call_.await_suspend(awaiting);
+        // Waiting uses no thread, so the handler is timed until it first waits.
+        if (is_timed && waits) charge_time();
+        return waits;
     }
     std::int32_t await_resume() { return context_.quota != nullptr ? finish() : 0; }
 
@@ -43,7 +46,6 @@ class request_quota {
 
   private:
     void begin();
-    std::coroutine_handle<> run_timed(std::coroutine_handle<> handler);
     void charge_time();
     std::int32_t finish();
     security::applied_quota quota_of(security::quota_kind kind) const;
@@ -53,7 +55,6 @@ class request_quota {
     request_context& context_;
     api_call& call_;
     std::optional<io::time_point> timed_since_;  // set until the request's time is counted
-    bool* has_finished_ = nullptr;               // a variable of run_timed(), while that runs
     std::map<std::string, std::size_t> mutations_;
     std::int32_t pause_ms_ = 0;
 };

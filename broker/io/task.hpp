@@ -19,6 +19,11 @@ class task;
 
 namespace detail {
 
+// The promise of the task that start() is running on this thread; null once it has finished. Such
+// a task returns to start() and does not resume its awaiter. GCC does not promise a tail call
+// for that transfer, so a loop of awaits could otherwise overflow the stack.
+inline thread_local const void* starting = nullptr;
+
 struct promise_base {
     std::coroutine_handle<> awaiting = std::noop_coroutine();
 
@@ -27,7 +32,9 @@ struct promise_base {
         bool await_ready() noexcept { return false; }
         template <class Promise>
         std::coroutine_handle<> await_suspend(std::coroutine_handle<Promise> done) noexcept {
-            return done.promise().awaiting;
+            if (starting != &done.promise()) return done.promise().awaiting;
+            starting = nullptr;
+            return std::noop_coroutine();
         }
         void await_resume() noexcept {}
     };
@@ -51,6 +58,16 @@ struct promise<void> : promise_base {
     task<void> get_return_object();
     void return_void() noexcept {}
 };
+
+// Returns false if the task has finished. Otherwise it resumes `awaiting` later, perhaps on
+// another thread, so its frame must not be used here.
+template <class Promise>
+bool start(std::coroutine_handle<Promise> handle, std::coroutine_handle<> awaiting) noexcept {
+    handle.promise().awaiting = awaiting;
+    const auto* outer = std::exchange(starting, &handle.promise());
+    handle.resume();
+    return std::exchange(starting, outer) != nullptr;
+}
 
 }  // namespace detail
 
@@ -79,9 +96,8 @@ class [[nodiscard]] task {
         struct awaiter {
             handle_type handle;
             bool await_ready() noexcept { return false; }
-            std::coroutine_handle<> await_suspend(std::coroutine_handle<> awaiting) noexcept {
-                handle.promise().awaiting = awaiting;
-                return handle;
+            bool await_suspend(std::coroutine_handle<> awaiting) noexcept {
+                return detail::start(handle, awaiting);
             }
             T await_resume() {
                 if constexpr (!std::is_void_v<T>) {
@@ -94,12 +110,9 @@ class [[nodiscard]] task {
         return awaiter{handle_};
     }
 
-    // The two halves of co_await, for an awaiter that hides the task's type. start() returns the
-    // coroutine to resume, which resumes `awaiting` when it has finished.
-    std::coroutine_handle<> start(std::coroutine_handle<> awaiting) {
-        handle_.promise().awaiting = awaiting;
-        return handle_;
-    }
+    // The two halves of co_await, for an awaiter that hides the task's type. start() is the
+    // result of its await_suspend().
+    bool start(std::coroutine_handle<> awaiting) { return detail::start(handle_, awaiting); }
     auto& result() { return *handle_.promise().value; }
 
   private:
