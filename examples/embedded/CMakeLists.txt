@@ -2,6 +2,7 @@
 #   cmake -B build                        an installed Weir (see CMAKE_PREFIX_PATH)
 #   cmake -B build -DWEIR_GIT_URL=URL     a git repository of Weir, compiled with GCC 16 or clang 19
 cmake_minimum_required(VERSION 3.25...4.4)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 project(embedded LANGUAGES CXX)
 
 set(WEIR_GIT_URL "" CACHE STRING "The git repository to fetch Weir from")

@@ -64,7 +64,7 @@ class Limit:
                 self.evict(file.fileno())
 
     def evict(self, file):
-        process = os.pidfd_open(self.pid)
+        process = LIBC.pidfd_open(self.pid, 0)
         os.kill(self.pid, signal.SIGSTOP)
         try:
             os.fdatasync(file)

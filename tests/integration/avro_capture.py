@@ -3,10 +3,8 @@ import base64
 import io
 import json
 import math
-import struct
+from ctypes import c_float
 
-
-# isort: split
 import fastavro
 from confluent_kafka.schema_registry import SchemaRegistryClient
 from confluent_kafka.schema_registry.avro import AvroDeserializer
@@ -113,5 +111,5 @@ def connect_value(value, schema):
     if isinstance(value, float) and schema["type"] == "float":
         # Java prints the fewest digits that identify the number, but at least two.
         rounded = (float(f"{value:.{digits}g}") for digits in range(2, 10))
-        return next(each for each in rounded if struct.pack("f", each) == struct.pack("f", value))
+        return next(each for each in rounded if c_float(each).value == c_float(value).value)
     return value

@@ -4,8 +4,6 @@ import decimal
 import json
 import os
 
-
-# isort: split
 from confluent_kafka import Producer
 from confluent_kafka import schema_registry as confluent
 from confluent_kafka.schema_registry.avro import AvroSerializer

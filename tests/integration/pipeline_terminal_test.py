@@ -2,6 +2,7 @@
 keep it running; q ends `weir top`; a second `weir run` names the first. Method: commands typed
 into an interactive bash on a pseudo-terminal."""
 import contextlib
+import ctypes
 import os
 import pty
 import re
@@ -60,11 +61,15 @@ class Job:
         self.terminal.type(self.line + "\n")
         wait_for(lambda: "ready: weir.toml" in self.terminal.screen() + self.pipeline.log(), 60,
                  "the pipeline is ready")
-        self.handle = os.pidfd_open(int(Path(self.pipeline.path("pid")).read_text("ascii")))
+        self.pid = int(Path(self.pipeline.path("pid")).read_text("ascii"))
+        self.handle = ctypes.CDLL(None).pidfd_open(self.pid, 0)  # Not every Python has that call.
+        assert self.handle >= 0, "the pipeline has ended"
         return self
 
     def send(self, number):
-        signal.pidfd_send_signal(self.handle, number)
+        if select.select([self.handle], [], [], 0)[0]:
+            raise ProcessLookupError(self.pid)
+        os.kill(self.pid, number)
 
     def expect_log(self, text):
         wait_for(lambda: text in self.pipeline.log(), 30, f"{self.line}: {text}")

@@ -69,6 +69,7 @@ class Postgres:
 
     def copy(self, data):
         shutil.copytree(data, self.data)
+        os.chmod(self.data, 0o700)  # Python does not restore this mode from an archive.
         if os.getuid() == 0:
             subprocess.run(["chown", "-R", "postgres:", self.data], check=True)
 

@@ -3,7 +3,7 @@
 # ${WEIR_PEERS:-build/peers}, and prints its interpreter. It has the version of .python-version; a
 # bare Debian 12 lacks that, and uses its own Python.
 set -euo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+cd -P "$(dirname "${BASH_SOURCE[0]}")/../.."
 peers=${WEIR_PEERS:-$PWD/build/peers}
 home=$peers/$1
 shift

@@ -1,5 +1,7 @@
 #include "connect/configs/migration/takeover.hpp"
 
+#include <algorithm>
+
 #include "base/text/ascii.hpp"
 #include "connect/configs/connector_classes.hpp"
 

@@ -91,6 +91,6 @@ def any_type(depth):
         return ({"type": kind, "name": next(NAMES), "symbols": list("ABC")},
                 lambda: twice(random.choice("ABC")))
     if kind == "fixed":
-        size = random.randrange(5)
+        size = random.randrange(1, 5)  # fastavro rejects 0
         return {"type": kind, "name": next(NAMES), "size": size}, lambda: binary(size)
     return kind, PRIMITIVES.get(kind, lambda: (None, None))

@@ -60,4 +60,6 @@ PLANTS = {
 }
 
 if __name__ == "__main__":
-    write_planted(PLANTS)
+    # GCC optimizes calls within a unit, so no unit of the library may call a planted function.
+    sources = sorted(each.name for each in Path(sys.argv[2]).glob("*.cpp"))
+    write_planted({name: PLANTS.get(name, []) for name in sources})

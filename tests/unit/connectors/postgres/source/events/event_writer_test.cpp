@@ -140,8 +140,9 @@ TEST(event_writer, omits_what_did_not_come_from_row_and_schema) {
 TEST(event_writer, says_why_a_row_cannot_be_an_event) {
     event_rig rig(with({{"columns.mask", "public.orders.name"},
                         {"event.converting.failure.handling.mode", "fail"}}));
-    EXPECT_EQ(rig.write(operation::create, {"1", "secret", "NaN"}), rig.error(0));
+    const auto error = rig.write(operation::create, {"1", "secret", "NaN"});
     ASSERT_EQ(rig.count(), 1U);
+    EXPECT_EQ(error, rig.error(0));
     EXPECT_THAT(rig.error(0),
                 HasSubstr("public.orders, column price: a Decimal cannot represent NaN"));
     EXPECT_EQ(
