@@ -217,7 +217,8 @@ io::task<void> quorum_client::check_own_address() {
         }
         if (is_own) co_return;
         const auto again = now + address_check_interval;
-        while (!is_stopping_ && co_await quorum_.changed().wait_until(again)) {
+        while (!is_stopping_) {
+            if (!co_await quorum_.changed().wait_until(again)) break;
         }
         // The address may lead to another machine by now.
         elections_.to(self).doubt_peer();

@@ -67,7 +67,8 @@ void quorum_member::announce(controller::node_profile profile) {
 }
 
 io::task<void> quorum_member::register_voter(controller::node_profile profile) {
-    while (!gateway_.is_closed() && !co_await controller::register_controller(gateway_, profile)) {
+    while (!gateway_.is_closed()) {
+        if (co_await controller::register_controller(gateway_, profile)) break;
     }
 }
 

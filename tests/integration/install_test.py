@@ -29,7 +29,7 @@ def installs(home):
     outdated.parent.mkdir(parents=True)
     outdated.write_text("outdated")
     install, exports = steps("Installing without a package").split("\n", 1)
-    shell(f"HOME={home}/first; " + install.replace("build/release", str(BUILD)))
+    shell(f"HOME={home}/first; " + install.replace("build/package", str(BUILD)))
     (home / "first/weir").rename(home / "weir")
     for name in ("PATH", "CMAKE_PREFIX_PATH", "PKG_CONFIG_PATH"):
         os.environ[name] = shell(f"HOME={home}; {exports}printenv {name}").strip()

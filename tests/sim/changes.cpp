@@ -90,8 +90,10 @@ io::task<void> clients::run_topic_deletions() {
     const auto plan = plan_for(name);
     for (;; via.forget()) {
         co_await via.create(plan);
-        for (auto left = world_.random().below(16); left > 0 && !co_await rest(); --left)
+        for (auto left = world_.random().below(16); left > 0; --left) {
+            if (co_await rest()) break;
             co_await via.attempt<broker::protocol::produce_response>(leader_of(name), write, 12);
+        }
         if (is_finishing_) break;
         co_await via.delete_topic(name);
     }

@@ -54,6 +54,8 @@ PLANTED = (
     ("broker/log/segment.cpp", "task f() { co_await g({.a = 1}); }\n", "co_await"),
     ("broker/log/segment.cpp", "task f() { if (co_await g(options{a, b})) return; }\n",
      "co_await"),
+    ("broker/log/segment.cpp", "task f() { while (a() && co_await g()) h(); }\n", "co_await"),
+    ("broker/log/segment.cpp", "task f() { for (auto a : co_await g()) h(a); }\n", "co_await"),
     ("broker/log/segment.cpp", "auto f = [a]() -> task { co_await g(a); };\n", "coroutine"),
     ("base/thing.hpp", "#pragma once\n", "opening"),
     ("tests/unit/base/thing_test.cpp", "int a;\n", "opening"),

@@ -115,6 +115,16 @@ def awaited(code):
                 break
 
 
+def loop_heads(code):
+    """(position, text) of what stands in the parentheses of each loop."""
+    for found in re.finditer(r"\b(?:for|while) \(", code):
+        depth, end = 1, found.end()
+        while depth > 0 and end < len(code):
+            depth += {"(": 1, ")": -1}.get(code[end], 0)
+            end += 1
+        yield found.start(), code[found.end():end]
+
+
 def check_coroutines(files, _rules):
     for path, text in files.items():
         if not is_cpp(path):
@@ -126,6 +136,10 @@ def check_coroutines(files, _rules):
                 yield path, line, "co_await", "a capturing lambda is made inside; name it before"
             elif "{" in what:
                 yield path, line, "co_await", "an aggregate is made inside; name it before"
+        # GCC 16 awaits regardless of the other operand, and crashes at an awaited range.
+        for at, head in loop_heads(code) if "co_await" in code else ():
+            if re.search(r"(&&|\|\||\?| : )[^;]*\bco_await\b", head):
+                yield path, line_at(code, at), "co_await", "GCC miscompiles it in this loop's head"
         for found in LAMBDA.finditer(code):
             if is_coroutine(code, found.end()) and not code[:found.start()].endswith("spawn("):
                 yield path, line_at(code, found.start()), "coroutine", (
