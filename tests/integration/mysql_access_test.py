@@ -454,4 +454,16 @@ def a_database_in_another_case_is_a_problem(shop):
     shop.reports("Billing.* matches no table")
 
 
+@scenario
+def the_archives_of_excluded_tables_are_recognized(shop):
+    originals = "2fa", "s" * 40
+    shop.source(ITEMS + "".join(f"create table {each} like items;" for each in originals))
+    shop.capture = {"tables": ["shop.*", *(f"!shop.{each}" for each in originals)]}
+    shop.start_copy("items")
+    for number, each in enumerate(originals):
+        archive = f"lhma_2027_01_06_10_20_30_123_{each}"[:64]
+        shop.source(f"rename table {each} to {archive}; rename table {archive} to kept{number}")
+        shop.reports(f"the excluded table shop.{archive} was renamed")
+
+
 main()

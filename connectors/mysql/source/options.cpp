@@ -27,9 +27,10 @@ void order_truncations(cdc::column_rules& rules) {
         rules.changes.push_back(std::move(rule));
 }
 
+constexpr std::size_t name_size_max = 64;
+
 // pt-online-schema-change cuts its names to the greatest length, and so loses their ends.
 bool is_cut_name(std::string_view name) {
-    constexpr std::size_t name_size_max = 64;
     return name.starts_with('_') && name.size() == name_size_max;
 }
 
@@ -48,10 +49,12 @@ std::vector<std::string> possible_originals(std::string_view name) {
     if (!is_helper_table(name)) return {};
     std::vector<std::string> out;
     if (!name.starts_with('_')) {
-        name.remove_prefix(std::string_view("lhmn_").size());
-        return {std::string(name),
-                std::string(name.substr(std::min(name.find_first_not_of(digits), name.size())))};
+        const auto time_end = name.find_first_not_of(digits, name.find('_'));
+        for (auto at = name.find('_'); at < time_end; at = name.find('_', at + 1))
+            out.emplace_back(name.substr(at + 1));
+        return out;
     }
+    if (is_cut_name(name)) out.emplace_back(base::trim(name, "_"));
     for (name = name.substr(0, name.rfind('_')); name.starts_with('_');) {
         name.remove_prefix(1);
         out.emplace_back(name);
@@ -253,14 +256,16 @@ bool source_settings::captures(const table_name& name) const {
 }
 
 bool source_settings::excludes_rows_of(const table_name& name) const {
-    auto candidates = possible_originals(name.table);
-    candidates.push_back(name.table);
+    const auto originals = possible_originals(name.table);
     return std::ranges::any_of(tables.entries(), [&](const auto& each) {
-        if (!each.exclude) return false;
-        if (is_cut_name(name.table) && each.pattern.text().contains(base::trim(name.table, "_")))
-            return true;
-        return std::ranges::any_of(
-            candidates, [&](const auto& table) { return each.matches(name.database, table); });
+        // A name of the greatest length may have only the beginning of the original's.
+        const auto matches = [&](const std::string& table) {
+            return each.matches(name.database, table) ||
+                   (name.table.size() == name_size_max &&
+                    each.pattern.text().contains("." + table));
+        };
+        return each.exclude &&
+               (each.matches(name.database, name.table) || std::ranges::any_of(originals, matches));
     });
 }
 
