@@ -592,4 +592,23 @@ def json_that_becomes_text_is_a_problem_without_exact(shop):
     shop.expect("select doc from t where id = 2", '{"z":1,"b":2}')
 
 
+@scenario
+def a_column_of_money_that_rounds_is_a_problem(shop):
+    shop.source("create table t(id int primary key, v decimal(10, 4)); insert into t values (1, 1)")
+    shop.target("create schema shop; create table shop.t(id int primary key, v money)")
+    shop.start_copy()
+    shop.problem("column v .* money, which rounds")
+
+
+@scenario
+@only_on("8.0", "8.4", "9")
+def json_that_becomes_text_is_a_problem_in_flat_rows(shop):
+    shop.source("create table t(id int primary key, doc json); insert into t values (1, '{}')")
+    shop.capture = {"format": "flat", "tables": ["shop.t"]}
+    shop.start_copy(**{"schema.evolution": "basic"})
+    shop.expect("select id from shop_shop_t", 1)
+    shop.source("alter table t modify doc longtext; insert into t values (2, '{}')")
+    shop.problem("column doc .* rounds or alters its new values")
+
+
 main()

@@ -68,13 +68,11 @@ bool is_text(std::string_view type) {
 
 // Whether the column changes the values of `now`, which has a text type.
 bool alters_text(const target_column& column, const outline_column& earlier,
-                 const outline_column& now, bool is_typed) {
+                 const outline_column& now) {
     const auto stored = element_of(column.cast_type);
     if (column.is_array && !now.base_type().ends_with("[]")) return true;
     if (stored == "bpchar") return now.base_type() != column.base_type;
     if (is_text(stored) || column.family == type_family::json) return false;
-    // Only a string of an unknown type is written to a JSON column as a JSON string.
-    if (column.family == type_family::jsonb) return is_typed;
     if (column.family != type_family::other) return true;
     // An enum keeps or rejects a value. A type such as uuid may be the user's choice for text.
     return earlier.enum_name.empty() && !is_text(element_of(earlier.base_type()));
@@ -104,13 +102,11 @@ bool is_hashed_by_parent(const table_outline& outline, const std::string& column
            });
 }
 
-// Without a cast, the statement discards the column's values. A key cannot be null, so its table
+// Without a cast, the statement discards the column's values. If these cannot be null, the table
 // must be empty.
 std::string retype_advice(const target_table& table, const target_column& column,
                           const std::string& type, bool has_cast) {
-    const auto* key = table.primary_key();
-    const bool is_key = key != nullptr && std::ranges::count(key->columns, column.name) > 0;
-    return std::string(is_key && !has_cast
+    return std::string(column.is_required && !has_cast
                            ? "if this sink can write all its rows again, empty the table; "
                            : "") +
            "run: ALTER TABLE " + table.name.quoted() + " ALTER COLUMN " + column.quoted + " TYPE " +
@@ -158,7 +154,7 @@ bool rounds(const target_column& column, std::string_view type) {
     // Times end at microseconds.
     const auto finest =
         column.family == type_family::decimal ? digits_of(type) : std::min(digits_of(type), 6);
-    return has_fraction && finest > digits_of(column.base_type);
+    return has_fraction && finest > (stored == "money" ? 2 : digits_of(column.base_type));
 }
 
 std::vector<std::string> cautions_of(const target_table* table, const table_outline* source,
@@ -390,8 +386,7 @@ std::vector<std::string> roundings_of(const outline_change& change, const target
         const auto& base_type = each.base_type();
         const auto type = element_of(base_type);
         const auto stored = element_of(column.cast_type);
-        const bool is_typed = change.now.is_exact || change.now.is_view || is_captured;
-        const bool parses_text = is_text(type) && alters_text(column, *earlier, each, is_typed);
+        const bool parses_text = is_text(type) && alters_text(column, *earlier, each);
         const bool is_encoded = type != "bytea" && column.family == type_family::bytea;
         // A string that has become a union or a record.
         const bool is_nested = !is_captured && !change.now.is_view && earlier->type == "text" &&
