@@ -4,7 +4,6 @@
 #include <map>
 
 #include "base/json/value.hpp"
-#include "base/text/ascii.hpp"
 #include "connect/cdc/rules/hashing.hpp"
 #include "connect/sdk/avro_output.hpp"
 #include "connect/sdk/confinement.hpp"
@@ -29,15 +28,11 @@ void order_truncations(cdc::column_rules& rules) {
 
 constexpr std::size_t name_size_max = 64;
 
-// pt-online-schema-change cuts its names to the greatest length, and so loses their ends.
-bool is_cut_name(std::string_view name) {
-    return name.starts_with('_') && name.size() == name_size_max;
-}
-
 // The tables of gh-ost, pt-online-schema-change and LHM.
 bool is_helper_table(std::string_view name) {
     if (name.starts_with("lhmn_") || name.starts_with("lhma_")) return true;
-    if (is_cut_name(name)) return true;
+    // pt-online-schema-change cuts its names to the greatest length, and so loses their ends.
+    if (name.starts_with('_') && name.size() == name_size_max) return true;
     return name.size() > 5 && name.starts_with('_') &&
            std::ranges::any_of(std::array{"_gho", "_ghc", "_ghk", "_del", "_new", "_old"},
                                [&](auto end) { return name.ends_with(end); });
@@ -54,7 +49,6 @@ std::vector<std::string> possible_originals(std::string_view name) {
             out.emplace_back(name.substr(at + 1));
         return out;
     }
-    if (is_cut_name(name)) out.emplace_back(base::trim(name, "_"));
     for (name = name.substr(0, name.rfind('_')); name.starts_with('_');) {
         name.remove_prefix(1);
         out.emplace_back(name);
@@ -256,16 +250,13 @@ bool source_settings::captures(const table_name& name) const {
 }
 
 bool source_settings::excludes_rows_of(const table_name& name) const {
-    const auto originals = possible_originals(name.table);
+    auto names = possible_originals(name.table);
+    names.push_back(name.table);
+    // A tool may have cut the original's name off, and with it what an exclusion matches.
+    const bool may_be_cut = is_helper_table(name.table) && name.table.size() >= name_size_max;
     return std::ranges::any_of(tables.entries(), [&](const auto& each) {
-        // A name of the greatest length may have only the beginning of the original's.
-        const auto matches = [&](const std::string& table) {
-            return each.matches(name.database, table) ||
-                   (name.table.size() == name_size_max &&
-                    each.pattern.text().contains("." + table));
-        };
-        return each.exclude &&
-               (each.matches(name.database, name.table) || std::ranges::any_of(originals, matches));
+        const auto matches = [&](const auto& table) { return each.matches(name.database, table); };
+        return each.exclude && (may_be_cut || std::ranges::any_of(names, matches));
     });
 }
 
