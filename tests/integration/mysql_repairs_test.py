@@ -611,4 +611,18 @@ def json_that_becomes_text_is_a_problem_in_flat_rows(shop):
     shop.problem("column doc .* rounds or alters its new values")
 
 
+@scenario
+def values_that_are_rounded_are_a_problem_without_exact(shop):
+    shop.source("""create table t(id int primary key, fits decimal(10, 4), price decimal(10, 4),
+        cash decimal(10, 4), midnight datetime, noon datetime)""")
+    shop.target("""create table t(id int primary key, fits numeric(10, 2), price numeric(10, 2),
+        cash money, midnight date, noon date)""")
+    shop.capture = {"format": "flat", "decimal.handling.mode": "string", "tables": ["shop.t"]}
+    shop.start_copy(**{"table": "t", "insert.mode": "upsert", "primary.key.mode": "record_key",
+                       "schema.evolution": "basic"})
+    shop.source("insert into t values (1, 1.25, 1.2345, 1.2345, '2020-01-02', '2020-01-02 12:00')")
+    text = shop.problem("column price .* rounded a value; .*column cash .*column noon ")
+    assert "column fits" not in text and "column midnight" not in text, text
+
+
 main()

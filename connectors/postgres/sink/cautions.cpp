@@ -344,7 +344,8 @@ std::vector<std::string> mismatches_of(const outline_change& change, const targe
         const bool is_misread = parses_text || takes_for_number(column, type, is_exact) ||
                                 takes_for_bytes(column, type) ||
                                 (type == "bytea" && is_text(column.cast_type));
-        // Without `exact`, a type shows no digits. check_values() finds the times that are rounded.
+        // Without `exact`, a type shows no digits. check_values() finds the values that are
+        // rounded.
         const bool has_digits = column.family != type_family::number &&
                                 column.family != type_family::date && type != "real" &&
                                 type != "double precision";

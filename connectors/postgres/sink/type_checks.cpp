@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "connect/cdc/types/oids.hpp"
 #include "connectors/postgres/sink/column_history.hpp"
 
 namespace weir::connectors::postgres {
@@ -103,14 +104,30 @@ bool loses_spaces(const target_column& column, std::string_view text) {
     return length > length_max && length - spaces <= length_max;
 }
 
-bool loses_fraction(const target_column& column, std::string_view text) {
-    const bool is_time =
-        column.family == type_family::timestamp || column.family == type_family::time;
-    const auto point = is_time && column.modifier >= 0 ? text.find('.') : text.npos;
+// Whether a digit other than 0 follows the first `kept` digits after the point.
+bool has_longer_fraction(std::string_view text, int kept) {
+    const auto point = text.find('.');
     if (point == text.npos) return false;
     const auto digits =
         text.substr(point + 1, text.find_first_not_of("0123456789", point + 1) - point - 1);
-    return digits.find_first_not_of('0', static_cast<std::size_t>(column.modifier)) != digits.npos;
+    return digits.find_first_not_of('0', static_cast<std::size_t>(kept)) != digits.npos;
+}
+
+bool is_rounded(const target_column& column, const table_outline& outline, std::string_view text) {
+    const auto source_is = [&](std::string_view type) {
+        const auto* source = outline.find(column.name);
+        return source != nullptr && source->base_type().starts_with(type);
+    };
+    if (column.family == type_family::timestamp || column.family == type_family::time)
+        return column.modifier >= 0 && has_longer_fraction(text, column.modifier);
+    if (column.family == type_family::date)
+        return text.find_first_of("123456789", text.find_first_of(" T")) != text.npos &&
+               source_is("timestamp");
+    if (column.family != type_family::decimal) return false;
+    // A text may be a decimal, with decimal.handling.mode = "string".
+    const auto digits = connect::cdc::numeric_digits_of(column.modifier);
+    return digits && has_longer_fraction(text, std::max(digits->scale, 0)) &&
+           (source_is("numeric") || source_is("text"));
 }
 
 }  // namespace
@@ -118,7 +135,7 @@ bool loses_fraction(const target_column& column, std::string_view text) {
 void check_values(table_notes& notes, table_feed& feed, sink_row row) {
     if (!feed.noted->is_copy || !feed.outline) return;
     const auto& table = feed.table->writer->table();
-    const bool checks_times = feed.stored.source.schema.empty();
+    const bool checks_rounding = feed.stored.source.schema.empty();
     const auto note = [&](const target_column& column, const char* loss) {
         notes.note_difference(*feed.noted, "column " + column.name + " of table " +
                                                table.name.text() + " has the type " +
@@ -128,7 +145,7 @@ void check_values(table_notes& notes, table_feed& feed, sink_row row) {
     for (std::size_t index = 0; index < table.columns.size(); ++index) {
         const auto& column = table.columns[index];
         if (row[index].is != cell_state::text) continue;
-        if (checks_times && loses_fraction(column, row[index].text()))
+        if (checks_rounding && is_rounded(column, *feed.outline, row[index].text()))
             note(column, "rounded a value");
         if (!loses_spaces(column, row[index].text())) continue;
         // The padding of char(n) has no meaning.
