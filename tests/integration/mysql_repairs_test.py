@@ -613,16 +613,33 @@ def json_that_becomes_text_is_a_problem_in_flat_rows(shop):
 
 @scenario
 def values_that_are_rounded_are_a_problem_without_exact(shop):
-    shop.source("""create table t(id int primary key, fits decimal(10, 4), price decimal(10, 4),
-        cash decimal(10, 4), midnight datetime, noon datetime)""")
-    shop.target("""create table t(id int primary key, fits numeric(10, 2), price numeric(10, 2),
-        cash money, midnight date, noon date)""")
+    # The types in MySQL and in the copy, a value that fits, and one that is rounded.
+    cases = (("decimal(10, 4)", "numeric(10, 2)", "1.25", "1.2345"),
+             ("decimal(10, 4)", "money", "1.25", "1.2345"),
+             ("decimal(10, 4)", "numeric(10, -2)", "1200", "1234"),
+             ("decimal(12, 4)", "real", "0.1", "1234567.8912"),
+             ("decimal(20, 4)", "float8", "1234567.8912", "1234567890123456.7891"),
+             ("double", "numeric(10, 2)", "1.25", "1.2345"),
+             ("time(6)", "interval(0)", "'01:00:01'", "'01:00:00.7'"),
+             ("datetime", "date", "'2020-01-02'", "'2020-01-02 12:00'"))
+
+    def columns(side):
+        return ", ".join(f"c{number} {each[side]}" for number, each in enumerate(cases))
+
+    def insert(key, side):
+        shop.source(f"insert into t values ({key}, {', '.join(each[side] for each in cases)})")
+        shop.expect("select max(id) from t", key)
+
+    shop.source(f"create table t(id int primary key, {columns(0)})")
+    shop.target(f"create table t(id int primary key, {columns(1)})")
     shop.capture = {"format": "flat", "decimal.handling.mode": "string", "tables": ["shop.t"]}
     shop.start_copy(**{"table": "t", "insert.mode": "upsert", "primary.key.mode": "record_key",
                        "schema.evolution": "basic"})
-    shop.source("insert into t values (1, 1.25, 1.2345, 1.2345, '2020-01-02', '2020-01-02 12:00')")
-    text = shop.problem("column price .* rounded a value; .*column cash .*column noon ")
-    assert "column fits" not in text and "column midnight" not in text, text
+    insert(1, 2)
+    insert(2, 2)
+    assert "rounded" not in shop.weir.trace("copy"), shop.weir.trace("copy")
+    insert(3, 3)
+    shop.problem(".*".join(f"column c{number} [^;]*rounded" for number in range(len(cases))))
 
 
 main()

@@ -1,7 +1,10 @@
 #include "connectors/postgres/sink/type_checks.hpp"
 
 #include <algorithm>
+#include <charconv>
+#include <cmath>
 
+#include "base/text/numbers.hpp"
 #include "connect/cdc/types/oids.hpp"
 #include "connectors/postgres/sink/column_history.hpp"
 
@@ -113,21 +116,50 @@ bool has_longer_fraction(std::string_view text, int kept) {
     return digits.find_first_not_of('0', static_cast<std::size_t>(kept)) != digits.npos;
 }
 
+// A negative scale rounds to tens, hundreds and so on.
+bool exceeds_scale(std::string_view text, int scale) {
+    const auto whole = text.substr(0, text.find('.'));
+    const auto zeros = std::min(whole.size(), static_cast<std::size_t>(std::max(-scale, 0)));
+    return whole.find_first_of("123456789", whole.size() - zeros) != whole.npos ||
+           has_longer_fraction(text, std::max(scale, 0));
+}
+
+// Whether Postgres would print another number than `text`.
+template <class Real>
+bool exceeds_precision(std::string_view text) {
+    const auto stored = base::parse_number<Real>(text);
+    if (!stored || !std::isfinite(*stored)) return false;
+    char digits[32];
+    const std::string_view printed(
+        digits,
+        std::to_chars(digits, std::end(digits), *stored, std::chars_format::scientific).ptr);
+    return base::parse_number<long double>(printed) != base::parse_number<long double>(text);
+}
+
 bool is_rounded(const target_column& column, const table_outline& outline, std::string_view text) {
     const auto source_is = [&](std::string_view type) {
         const auto* source = outline.find(column.name);
         return source != nullptr && source->base_type().starts_with(type);
     };
-    if (column.family == type_family::timestamp || column.family == type_family::time)
-        return column.modifier >= 0 && has_longer_fraction(text, column.modifier);
-    if (column.family == type_family::date)
-        return text.find_first_of("123456789", text.find_first_of(" T")) != text.npos &&
-               source_is("timestamp");
-    if (column.family != type_family::decimal) return false;
-    // A text may be a decimal, with decimal.handling.mode = "string".
-    const auto digits = connect::cdc::numeric_digits_of(column.modifier);
-    return digits && has_longer_fraction(text, std::max(digits->scale, 0)) &&
-           (source_is("numeric") || source_is("text"));
+    switch (column.family) {
+        case type_family::timestamp:
+        case type_family::time:
+        case type_family::interval:
+            // The modifier of an interval has its fields in the upper half.
+            return column.modifier >= 0 && has_longer_fraction(text, column.modifier & 0xffff);
+        case type_family::date:
+            return text.find_first_of("123456789", text.find_first_of(" T")) != text.npos &&
+                   source_is("timestamp");
+        case type_family::decimal: {
+            const auto digits = connect::cdc::numeric_digits_of(column.modifier);
+            return digits && exceeds_scale(text, digits->scale);
+        }
+        default:
+            if (column.cast_type == "real")
+                return !source_is("real") && exceeds_precision<float>(text);
+            return column.cast_type == "double precision" && !source_is("double") &&
+                   !source_is("real") && exceeds_precision<double>(text);
+    }
 }
 
 }  // namespace
