@@ -1,6 +1,7 @@
 // `weir broker` without the other verbs, which would double the ThreadSanitizer build.
 #include <string_view>
 
+#include "cli/broker.hpp"
 #include "cli/verb.hpp"
 
 int main(int count, char** values) {

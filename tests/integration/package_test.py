@@ -182,7 +182,7 @@ def compose_runs(root, image, postgres, services):
 
 def main():
     if BUILD != (SOURCE / "build/release").resolve():
-        print("SKIPPED: the package is made from build/release, but WEIR_BIN is another build")
+        print("SKIPPED: the package is compared with build/release, but WEIR_BIN is another build")
         sys.exit(77)
     os.umask(0o022)
     with scratch_space() as scratch:
