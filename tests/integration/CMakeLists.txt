@@ -127,6 +127,7 @@ set_tests_properties(sync_versions_test herder_failover_test changes_test PROPER
 set_tests_properties(cluster_upgrade_test PROPERTIES RUN_SERIAL TRUE)
 # These run CMake in the build directory.
 set_tests_properties(quickstart_test install_test package_test PROPERTIES RESOURCE_LOCK build)
+set_tests_properties(package_test PROPERTIES TIMEOUT 3600)  # It has its own build.
 
 # Pipelines with the sample plugin, and lists of broken ones.
 add_custom_target(integration_plugins ALL)

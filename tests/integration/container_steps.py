@@ -30,7 +30,7 @@ def run_build_stage():
     commands = ""
     for name, _, arguments in stages()[0]:
         if name == "RUN":
-            run("sh", "-c", arguments, cwd=SOURCE)
+            run("sh", "-c", arguments, cwd=SOURCE, timeout=3600)  # It may compile everything.
             commands += arguments + "\n"
         elif name == "COPY":
             source, target = arguments.split()
