@@ -136,7 +136,7 @@ class Client {
     const admin = this.#admin
     assert.ok((await admin.listGroups()).has(group), 'listed')
     const described = await admin.describeGroups({ groups: [group] })
-    assert.equal(described.get(group).state, 'EMPTY')
+    assert.equal(described.get(group).state, 'Empty')
     const [committed] = await admin.listConsumerGroupOffsets({ groups: [group] })
     const total = committed.topics[0].partitions.reduce(
       (sum, each) => sum + Number(each.committedOffset), 0)
