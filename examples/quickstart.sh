@@ -43,7 +43,8 @@ trap 'exit 0' INT TERM
 [ -x build/release/bin/weir ] || cat <<END
 This script installs the missing Debian packages that tests/setup.sh lists: clang 19, CMake,
 libraries, kcat and PostgreSQL 15 (up to 1.5 GB on disk; no service is started). Then it builds
-Weir in ./build, which takes 12 to 25 CPU minutes, shared among the $(nproc) cores of this machine.
+Weir in ./build, with GCC 16 if it is installed. That takes 12 to 25 CPU minutes with clang, and
+about twice as many with GCC, shared among the $(nproc) cores of this machine.
 
 END
 build() {
