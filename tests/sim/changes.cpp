@@ -32,7 +32,8 @@ io::task<void> clients::run_reassignments() {
                                 leader_of(trimmed_topic),     leader_of(offsets_topic),
                                 leader_of(transactions_topic)};
     for (auto moved = all.front(); !is_finishing_;) {
-        co_await io::sleep_until(host_.home, world_.now() + world_.between(0s, 6s));
+        const auto pause = world_.between(0s, 6s);
+        co_await io::sleep_until(host_.home, world_.now() + pause);
         std::vector<int> replicas;
         replicas.reserve(options_.brokers.size());
         for (const auto each : options_.brokers)
@@ -103,7 +104,8 @@ io::task<void> clients::run_topic_deletions() {
 io::task<void> clients::run_config_changes() {
     client via(host_);
     while (!is_finishing_) {
-        co_await io::sleep_until(host_.home, world_.now() + world_.between(0s, 6s));
+        const auto pause = world_.between(0s, 6s);
+        co_await io::sleep_until(host_.home, world_.now() + pause);
         const bool is_keyed = options_.deletes && world_.chance(40);
         topic_configs changes;
         if (is_keyed) {
@@ -121,7 +123,8 @@ io::task<void> clients::run_feature_changes() {
     client via(host_);
     for (bool is_raised = false; !is_finishing_; is_raised = !is_raised) {
         co_await via.use_eligible_replicas(is_raised);
-        co_await io::sleep_until(host_.home, world_.now() + world_.between(0s, 25s));
+        const auto pause = world_.between(0s, 25s);
+        co_await io::sleep_until(host_.home, world_.now() + pause);
     }
     co_await via.stop();
 }
