@@ -418,7 +418,8 @@ class event_writer::state {
     void write(operation op, const row_values* before, bool is_key_only, const row_values* after) {
         const auto& key = after != nullptr ? after->key : before->key;
         const auto key_value = key != nullptr ? *key : sdk::null_value();
-        add(table_->topic(), key_value, event(op, before, is_key_only, after));
+        const auto value = event(op, before, is_key_only, after);
+        add(table_->topic(), key_value, value);
         if (options_.avro_values && !reader_.lost().empty()) mark_lost(before, after);
         // Without a key, too, as Debezium has it.
         if (op == operation::remove && options_.tombstones)
@@ -513,8 +514,8 @@ class event_writer::state {
 
     std::string_view truncate() {
         truncates_.push_back({std::string(table_->topic()), static_cast<std::int64_t>(rows_)});
-        add(table_->topic(), sdk::null_value(),
-            event(operation::truncate, nullptr, false, nullptr));
+        const auto value = event(operation::truncate, nullptr, false, nullptr);
+        add(table_->topic(), sdk::null_value(), value);
         if (options_.format == event_format::exact) mark_keyed(*relation_);
         return {};
     }

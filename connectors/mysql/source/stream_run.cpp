@@ -73,7 +73,7 @@ stream_run::stream_run(const tools& with, std::unique_ptr<binlog_feed> feed)
       feed_(std::move(feed)),
       cascades_(task_, with.events),
       binder_(task_, cascades_.graph()),
-      stream_(start_of(task_), with.log, callbacks()),
+      stream_{start_of(task_), with.log, callbacks()},
       reads_({task_, with.events, with.history, stream_}, [this] { wake(); }),
       changes_({task_, with.events, cascades_, binder_, reads_, with.requests, stream_}) {}
 

@@ -262,7 +262,8 @@ void table_events::truncate(table_state& table) {
         return note_difference(table, "needs a truncate event, which format = \"flat\" lacks",
                                true);
     if (table.topic.has_records) {
-        task_.writer->truncate(describe(table), task_.place());
+        const auto relation = describe(table);
+        task_.writer->truncate(relation, task_.place());
         if (!check_truncate(table)) return;
         kept_rows_.check_truncate(table);
     }
