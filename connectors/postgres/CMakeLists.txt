@@ -5,8 +5,8 @@ pkg_check_modules(libpqxx REQUIRED IMPORTED_TARGET GLOBAL libpqxx)
 find_package(Threads REQUIRED)
 
 weir_connector(postgres
-  database/connection.cpp database/replication.cpp sink/record_router.cpp sink/row_mapping.cpp
-  sink/row_parameters.cpp sink/sink.cpp sink/table_set.cpp
+  database/connection.cpp database/replication.cpp sink/column_limit.cpp sink/record_router.cpp
+  sink/row_mapping.cpp sink/row_parameters.cpp sink/sink.cpp sink/table_set.cpp
   sink/namesakes.cpp sink/table_writer.cpp sink/value_text.cpp
   source/dialect.cpp source/exact/exact_events.cpp source/pgoutput/decoder.cpp
   source/pgoutput/relation_cache.cpp source/position_writer.cpp source/snapshot/backfill.cpp

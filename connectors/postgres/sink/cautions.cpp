@@ -5,6 +5,7 @@
 
 #include "base/text/lists.hpp"
 #include "base/text/numbers.hpp"
+#include "connect/cdc/types/oids.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -154,7 +155,10 @@ bool rounds(const target_column& column, std::string_view type) {
     // Times end at microseconds.
     const auto finest =
         column.family == type_family::decimal ? digits_of(type) : std::min(digits_of(type), 6);
-    return has_fraction && finest > (stored == "money" ? 2 : digits_of(column.base_type));
+    const auto decimal = column.family == type_family::decimal
+                             ? connect::cdc::numeric_digits_of(column.modifier)
+                             : std::nullopt;
+    return has_fraction && finest > (decimal ? decimal->scale : digits_of(column.base_type));
 }
 
 std::vector<std::string> cautions_of(const target_table* table, const table_outline* source,

@@ -299,7 +299,7 @@ database_result<void> record_router::add_row(const routed& input, const weir_rec
     if (!row) return bad_record(row.error());
     note_key_text(input, *row, key);
     if (replaced_nuls() != nuls_before) note_nul(input);
-    check_values(tables_.notes(), input.feed, *row);
+    check_values(tables_.notes(), input.feed, mapping, *row);
     if (value.is_text() && tables_.tolerates() && !mapping.takes_text())
         return bad_record(
             std::string("the value is not a JSON object, and the table has no column message") +

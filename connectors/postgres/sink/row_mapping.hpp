@@ -7,6 +7,7 @@
 #include "connect/cdc/reduction.hpp"
 #include "connect/data/row_form.hpp"
 #include "connect/data/toast_placeholder.hpp"
+#include "connectors/postgres/sink/column_limit.hpp"
 #include "connectors/postgres/sink/outline.hpp"
 #include "connectors/postgres/sink/value_text.hpp"
 
@@ -52,6 +53,8 @@ class row_mapping {
 
     const record_shape& shape() const { return shape_; }
     const std::vector<std::size_t>& key() const { return key_; }
+    std::span<const column_limit> limits() const { return limits_; }
+    void set_limits(std::vector<column_limit> limits) { limits_ = std::move(limits); }
     // The members of a typed row, except those of the key, which is written whatever a step does.
     std::vector<std::string_view> value_names() const;
     // Whether any column has received a member or the whole value.
@@ -103,6 +106,7 @@ class row_mapping {
     std::vector<member> members_;  // in the order of the row's schema, or of the table
     std::vector<member> key_members_;
     std::vector<std::size_t> key_;
+    std::vector<column_limit> limits_;
     std::vector<std::pair<record_column, std::size_t>> record_columns_;
     std::vector<connect::data::toast_placeholder> placeholders_;
     bool has_content_ = false;

@@ -745,7 +745,7 @@ database_result<void> table_notes::store_changed() {
     return {};
 }
 
-void table_notes::show() const {
+void table_notes::show() {
     std::vector<std::string> problems;
     if (!obstacle_.empty()) problems.push_back(obstacle_);
     for (const auto& [name, each] : tables_) {
@@ -753,10 +753,14 @@ void table_notes::show() const {
                                            : each.note.flaw;
         if (!text.empty() && !each.has_left) problems.push_back(std::move(text));
     }
-    if (problems.empty()) return host_.set_problem({});
-    const auto others = problems.size() - 1;
-    host_.set_problem(problems.front() +
-                      (others > 0 ? " (and " + std::to_string(others) + " more tables)" : ""));
+    const auto logged = std::exchange(unshown_problems_, {});
+    for (const auto& each : problems | std::views::drop(1)) {
+        if (unshown_problems_.insert(each).second && !logged.contains(each)) host_.warn(each);
+    }
+    if (problems.size() > 1)
+        problems.front() +=
+            " (and " + std::to_string(problems.size() - 1) + " more tables, which the log lists)";
+    host_.set_problem(problems.empty() ? "" : problems.front());
 }
 
 }  // namespace weir::connectors::postgres

@@ -137,7 +137,7 @@ class table_notes {
     void find_clear_values(noted_table& table);
     void note_emptied(noted_table& table);
     database_result<void> store_changed();
-    void show() const;
+    void show();
 
     target_database& database_;
     const sink_options& options_;
@@ -149,6 +149,7 @@ class table_notes {
     sink_topics topics_;                  // when the notes were loaded
     std::set<std::string> begun_topics_;  // at their first record
     std::string obstacle_;
+    std::set<std::string> unshown_problems_;  // they are in the log
     topic_loads loads_;
     bool began_earlier_ = true;
     bool has_begun_topic_ = false;  // in this task

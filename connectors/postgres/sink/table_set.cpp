@@ -623,7 +623,9 @@ database_result<row_mapping*> table_set::add_mapping(table_feed& feed, record_sh
     if (feed.has_events || feed.noted->is_copy)
         shape.former_columns = feed.noted->note.history.absent;
     if (feed.mappings.size() == mappings_max) feed.mappings.pop_back();
-    return &feed.mappings.emplace_front(std::move(shape), table, options_, feed.stored.topic);
+    auto& added = feed.mappings.emplace_front(std::move(shape), table, options_, feed.stored.topic);
+    added.set_limits(limits_for(feed, record, options_));
+    return &added;
 }
 
 void table_set::find_later_columns(table_feed& feed, const table_outline& outline,

@@ -1,12 +1,9 @@
 #include "connectors/postgres/sink/type_checks.hpp"
 
 #include <algorithm>
-#include <charconv>
-#include <cmath>
 
-#include "base/text/numbers.hpp"
-#include "connect/cdc/types/oids.hpp"
 #include "connectors/postgres/sink/column_history.hpp"
+#include "connectors/postgres/sink/namesakes.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -95,95 +92,28 @@ void check_zones(table_set& tables, table_feed& feed, const outline_change& chan
     feed.mappings.clear();
 }
 
-bool loses_spaces(const target_column& column, std::string_view text) {
-    // The modifier counts the four bytes of a value's header.
-    const auto length_max = column.modifier - 4;
-    if (length_max < 0 || std::ssize(text) <= length_max || !text.ends_with(' ')) return false;
-    if (column.cast_type != "character varying") return false;
-    const auto length =
-        std::ranges::count_if(text, [](char each) { return (each & 0xc0) != 0x80; });
-    const auto spaces =
-        std::ssize(text) - std::ssize(text.substr(0, text.find_last_not_of(' ') + 1));
-    return length > length_max && length - spaces <= length_max;
-}
-
-// Whether a digit other than 0 follows the first `kept` digits after the point.
-bool has_longer_fraction(std::string_view text, int kept) {
-    const auto point = text.find('.');
-    if (point == text.npos) return false;
-    const auto digits =
-        text.substr(point + 1, text.find_first_not_of("0123456789", point + 1) - point - 1);
-    return digits.find_first_not_of('0', static_cast<std::size_t>(kept)) != digits.npos;
-}
-
-// A negative scale rounds to tens, hundreds and so on.
-bool exceeds_scale(std::string_view text, int scale) {
-    const auto whole = text.substr(0, text.find('.'));
-    const auto zeros = std::min(whole.size(), static_cast<std::size_t>(std::max(-scale, 0)));
-    return whole.find_first_of("123456789", whole.size() - zeros) != whole.npos ||
-           has_longer_fraction(text, std::max(scale, 0));
-}
-
-// Whether Postgres would print another number than `text`.
-template <class Real>
-bool exceeds_precision(std::string_view text) {
-    const auto stored = base::parse_number<Real>(text);
-    if (!stored || !std::isfinite(*stored)) return false;
-    char digits[32];
-    const std::string_view printed(
-        digits,
-        std::to_chars(digits, std::end(digits), *stored, std::chars_format::scientific).ptr);
-    return base::parse_number<long double>(printed) != base::parse_number<long double>(text);
-}
-
-bool is_rounded(const target_column& column, const table_outline& outline, std::string_view text) {
-    const auto source_is = [&](std::string_view type) {
-        const auto* source = outline.find(column.name);
-        return source != nullptr && source->base_type().starts_with(type);
-    };
-    switch (column.family) {
-        case type_family::timestamp:
-        case type_family::time:
-        case type_family::interval:
-            // The modifier of an interval has its fields in the upper half.
-            return column.modifier >= 0 && has_longer_fraction(text, column.modifier & 0xffff);
-        case type_family::date:
-            return text.find_first_of("123456789", text.find_first_of(" T")) != text.npos &&
-                   source_is("timestamp");
-        case type_family::decimal: {
-            const auto digits = connect::cdc::numeric_digits_of(column.modifier);
-            return digits && exceeds_scale(text, digits->scale);
-        }
-        default:
-            if (column.cast_type == "real")
-                return !source_is("real") && exceeds_precision<float>(text);
-            return column.cast_type == "double precision" && !source_is("double") &&
-                   !source_is("real") && exceeds_precision<double>(text);
-    }
-}
-
 }  // namespace
 
-void check_values(table_notes& notes, table_feed& feed, sink_row row) {
-    if (!feed.noted->is_copy || !feed.outline) return;
-    const auto& table = feed.table->writer->table();
-    const bool checks_rounding = feed.stored.source.schema.empty();
-    const auto note = [&](const target_column& column, const char* loss) {
+std::vector<column_limit> limits_for(const table_feed& feed, const weir_record& record,
+                                     const sink_options& options) {
+    if (!feed.outline) return {};
+    return limits_of(feed.table->writer->table(),
+                     as_configured(*feed.outline, options, feed.stored.topic),
+                     {.checks_rounding = feed.stored.source.schema.empty(),
+                      .knows_padding = feed.outline->is_exact || is_from_mysql(record)});
+}
+
+void check_values(table_notes& notes, table_feed& feed, const row_mapping& mapping, sink_row row) {
+    if (!feed.noted->is_copy) return;
+    for (const auto& limit : mapping.limits()) {
+        const auto& cell = row[limit.column];
+        if (cell.is != cell_state::text || !limit.is_exceeded_by(cell.text())) continue;
+        const auto& table = feed.table->writer->table();
+        const auto& column = table.columns[limit.column];
         notes.note_difference(*feed.noted, "column " + column.name + " of table " +
                                                table.name.text() + " has the type " +
-                                               column.declared_type + ", which has " + loss +
-                                               "; widen it; ");
-    };
-    for (std::size_t index = 0; index < table.columns.size(); ++index) {
-        const auto& column = table.columns[index];
-        if (row[index].is != cell_state::text) continue;
-        if (checks_rounding && is_rounded(column, *feed.outline, row[index].text()))
-            note(column, "rounded a value");
-        if (!loses_spaces(column, row[index].text())) continue;
-        // The padding of char(n) has no meaning.
-        const auto* source = feed.outline->find(column.name);
-        if (source != nullptr && source->base_type().starts_with("character(")) continue;
-        note(column, "cut trailing spaces off a value");
+                                               column.declared_type + ", which has " +
+                                               std::string(limit.loss()) + "; ");
     }
 }
 

@@ -13,8 +13,11 @@ void check_types(table_set& tables, table_feed& feed, const outline_change& chan
 // For a table of MySQL, whose copy the user may have created with other types.
 void check_existing_columns(table_set& tables, table_feed& feed, const outline_change& change);
 
-// Notes the values that Postgres shortens without an error: trailing spaces beyond a varchar, and
-// in Debezium's events of MySQL, the fraction of a time.
-void check_values(table_notes& notes, table_feed& feed, sink_row row);
+// The limits of the feed's table for records of the same shape as `record`.
+std::vector<column_limit> limits_for(const table_feed& feed, const weir_record& record,
+                                     const sink_options& options);
+
+// Notes the values that exceed the limits of `mapping`, which Postgres shortens without an error.
+void check_values(table_notes& notes, table_feed& feed, const row_mapping& mapping, sink_row row);
 
 }  // namespace weir::connectors::postgres
