@@ -203,6 +203,7 @@ result<> assembler::add_content(std::string_view bytes, const event& next) {
     if (is_query) return add_query(next);
     if (next.type == table_map) return add_table_map(bytes, next);
     if (next.type == xa_prepare) return prepare(next);
+    if (!start_.is_mariadb) current_.facts.doubts = maps_.take_doubts();
     commit();
     return {};
 }
@@ -299,19 +300,22 @@ result<> assembler::add_table_map(std::string_view bytes, const event& next) {
     if (next.body.size() < table_map_prefix) return damaged(next);
     auto found = ask_.find_table(next.body.substr(table_map_prefix));
     if (!found) return pass(found);
-    const auto& table = tables_[byte_reader(next.body).little(table_id_size)] = std::move(*found);
-    return table->is_wanted && table->obstacle.empty() ? keep(bytes) : result<>();
+    const bool is_kept = (*found)->is_wanted && (*found)->obstacle.empty();
+    maps_.add(byte_reader(next.body).little(table_id_size), std::move(*found));
+    return is_kept ? keep(bytes) : result<>();
 }
 
 result<> assembler::add_rows(std::string_view bytes, const event& next) {
     const auto rows = read_rows_event(next);
     if (!rows) return damaged(next);
-    const auto found = tables_.find(rows->table_id);
-    const auto table = found == tables_.end() ? nullptr : found->second;
-    if (rows->ends_statement) tables_.clear();
+    const auto table = maps_.find_for_rows(rows->table_id, rows->ends_statement);
     // An event without rows may end a statement.
-    if (!table) return rows->rows.empty() && rows->ends_statement ? result<>() : damaged(next);
-    if (!table->is_wanted) return {};
+    if (!table && !rows->rows.empty())
+        current_.facts.missing.insert(
+            {std::nullopt,
+             "has rows without a table map, as MySQL logs them if LOCK TABLES names tables with "
+             "and without transactions while autocommit is off"});
+    if (!table || !table->is_wanted) return {};
     if (!table->obstacle.empty())
         current_.facts.missing.insert({table->name, table->obstacle});
     else if (rows->has_all_columns || !table->is_captured)
@@ -416,7 +420,7 @@ void assembler::discard() {
     if (current_.log != 0) log_.forget(current_.log);
     current_ = {};
     is_committed_ = false;
-    tables_.clear();
+    maps_.clear();
 }
 
 const binlog_point* assembler::earlier_start() const {

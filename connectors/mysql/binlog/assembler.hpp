@@ -15,6 +15,7 @@
 #include "connect/cdc/stream/transaction_log.hpp"
 #include "connectors/mysql/binlog/event.hpp"
 #include "connectors/mysql/binlog/statement.hpp"
+#include "connectors/mysql/binlog/statement_maps.hpp"
 #include "connectors/mysql/model/binlog_point.hpp"
 #include "connectors/mysql/model/error.hpp"
 
@@ -57,15 +58,9 @@ struct transaction {
     std::string prepare_file = {};  // has the rows of an XA COMMIT
     bool lacks_prepare = false;     // an XA COMMIT whose rows precede the stream
     std::set<missing_rows> missing = {};
+    doubtful_tables doubts = {};
     std::vector<statement> ddl = {};          // precedes the rows
     std::optional<taken_over> takeover = {};  // counts the events of next_event()
-};
-
-struct table_interest {
-    table_name name;
-    bool is_wanted = false;  // its events are kept
-    bool is_captured = false;
-    std::string obstacle = {};  // why its rows cannot be read, as missing_rows::reason
 };
 
 struct stream_start {
@@ -177,8 +172,7 @@ class assembler {
     bool is_committed_ = false;
     bool is_accepted_ = false;
     std::uint32_t last_number_ = 0;  // of logs and their parts
-    // The tables of the current statement, by their ids.
-    std::map<std::uint64_t, std::shared_ptr<const table_interest>> tables_;
+    statement_maps maps_;
     prepared_list prepared_;  // by XID, oldest first
     std::deque<std::string> xa_commits_;
 };

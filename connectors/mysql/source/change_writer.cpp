@@ -34,7 +34,8 @@ bool has_changed(const row_cursor& rows, std::size_t column) {
 
 }  // namespace
 
-change_writer::change_writer(const tools& with) : with_(with), ddl_(with.task, with.events) {
+change_writer::change_writer(const tools& with)
+    : with_(with), ddl_(with.task, with.events), locks_(with.task) {
     const auto& facts = with.task.facts;
     if (!facts.is_galera())
         local_server_id_ = base::parse_number<std::uint32_t>(facts.variable("server_id"));
@@ -58,6 +59,7 @@ result<> change_writer::write() {
             if (auto taken = take_event(**next); !taken) return taken;
             continue;
         }
+        repair_unended();
         if (has_records_) task.writer->end(context_);
         ++task.counts.transactions;
         task.counts.last_commit_us = context_.committed_us;
@@ -139,6 +141,7 @@ result<> change_writer::begin(const transaction& committed) {
     if (auto followed = committed.missing.empty() ? result<>() : follow_missing(committed);
         !followed)
         return followed;
+    if (auto checked = locks_.check(committed); !checked) return checked;
     is_open_ = true;
     has_records_ = false;
     event_count_ = 0;
@@ -163,6 +166,17 @@ void change_writer::repair_all() {
             with_.events.repair(table, row_effect::replaces_rows,
                                 "may have changed by an XA transaction that was prepared before "
                                 "the source began, or before a gap");
+    }
+}
+
+// The truncate event must follow the rows, which may be those of a failed statement.
+void change_writer::repair_unended() {
+    for (const auto& name : with_.stream.committed()->doubts.unended) {
+        follow_unknown_change(name);
+        if (auto* table = with_.task.tables.find(name))
+            with_.events.repair(*table, row_effect::replaces_rows,
+                                "may differ from the binlog, as after a statement that has failed "
+                                "under LOCK TABLES");
     }
 }
 

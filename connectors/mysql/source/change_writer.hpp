@@ -2,6 +2,7 @@
 #pragma once
 
 #include "connectors/mysql/snapshot/backfill.hpp"
+#include "connectors/mysql/source/lock_watch.hpp"
 #include "connectors/mysql/source/read_requests.hpp"
 #include "connectors/mysql/source/table_binder.hpp"
 #include "connectors/mysql/tables/cascade_watch.hpp"
@@ -36,6 +37,7 @@ class change_writer {
     result<> follow_missing(const transaction& committed);
     result<> begin(const transaction& committed);
     void repair_all();
+    void repair_unended();
     result<> follow_ddl(statement parsed);
     result<> check_keys(const statement& parsed);
     void write_truncate(table_state& table);
@@ -53,6 +55,7 @@ class change_writer {
 
     tools with_;
     ddl_follower ddl_;
+    lock_watch locks_;
     std::optional<std::uint32_t> local_server_id_;  // none on Galera, whose nodes may share one
     bool is_open_ = false;
     bool has_records_ = false;

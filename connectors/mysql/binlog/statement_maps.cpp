@@ -1,0 +1,52 @@
+#include "connectors/mysql/binlog/statement_maps.hpp"
+
+#include <algorithm>
+#include <ranges>
+#include <utility>
+
+namespace weir::connectors::mysql {
+
+void statement_maps::add(std::uint64_t table_id, std::shared_ptr<const table_interest> table) {
+    if (new_ids_.empty()) add_wanted(doubts_.unended);
+    new_ids_.push_back(table_id);
+    tables_[table_id] = std::move(table);
+}
+
+std::shared_ptr<const table_interest> statement_maps::find_for_rows(std::uint64_t table_id,
+                                                                    bool ends_statement) {
+    if (has_repeated_maps()) add_wanted(doubts_.repeated);
+    new_ids_.clear();
+    const auto found = tables_.find(table_id);
+    auto out = found == tables_.end() ? nullptr : found->second;
+    if (ends_statement) tables_.clear();
+    return out;
+}
+
+doubtful_tables statement_maps::take_doubts() {
+    add_wanted(doubts_.unended);
+    return std::exchange(doubts_, {});
+}
+
+void statement_maps::clear() {
+    tables_.clear();
+    new_ids_.clear();
+    doubts_ = {};
+}
+
+bool statement_maps::has_repeated_maps() const {
+    const auto count = new_ids_.size();
+    for (std::size_t period = 1; period <= count / 2; ++period) {
+        if (count % period == 0 && std::ranges::equal(new_ids_ | std::views::drop(period),
+                                                      new_ids_ | std::views::take(count - period)))
+            return true;
+    }
+    return false;
+}
+
+void statement_maps::add_wanted(std::set<table_name>& into) const {
+    for (const auto& table : std::views::values(tables_)) {
+        if (table->is_wanted) into.insert(table->name);
+    }
+}
+
+}  // namespace weir::connectors::mysql

@@ -1,0 +1,47 @@
+// statement_maps: the table maps of the current statement, and the signs that MySQL has logged the
+// wrong rows for them (README.md). Pure.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <set>
+#include <vector>
+
+#include "connectors/mysql/model/table.hpp"
+
+namespace weir::connectors::mysql {
+
+struct table_interest {
+    table_name name;
+    bool is_wanted = false;  // its events are kept
+    bool is_captured = false;
+    std::string obstacle = {};  // why its rows cannot be read, as missing_rows::reason
+};
+
+// The wanted tables for which a transaction may lack rows, or have rows that were undone.
+struct doubtful_tables {
+    std::set<table_name> unended = {};  // their statement has no last row event
+    // Their statement has all its maps repeatedly. So has one that opens a table twice for writing.
+    std::set<table_name> repeated = {};
+};
+
+class statement_maps {
+  public:
+    void add(std::uint64_t table_id, std::shared_ptr<const table_interest> table);
+    // For each row event. Returns null if the table has no map.
+    std::shared_ptr<const table_interest> find_for_rows(std::uint64_t table_id,
+                                                        bool ends_statement);
+    // At the commit.
+    doubtful_tables take_doubts();
+    void clear();
+
+  private:
+    bool has_repeated_maps() const;
+    void add_wanted(std::set<table_name>& into) const;
+
+    std::map<std::uint64_t, std::shared_ptr<const table_interest>> tables_;
+    std::vector<std::uint64_t> new_ids_;  // of the maps since the last row event
+    doubtful_tables doubts_;
+};
+
+}  // namespace weir::connectors::mysql
