@@ -20,6 +20,7 @@ endif()
 target_link_libraries(weir PRIVATE weir_broker_verb
   weir_console weir_tools weir_trace weir_verbs weir_pipeline
   weir_herder weir_rest weir_http weir_smt)
+weir_prefer_optimized_instances(weir)
 # The plugins are in a folder beside the program.
 get_property(connectors GLOBAL PROPERTY WEIR_CONNECTORS)
 add_dependencies(weir ${connectors})

@@ -33,6 +33,13 @@ function(weir_plugin_library name)
   endif()
 endfunction()
 
+# The linker keeps the first copy of a template's instance, which might be that of a COLD source.
+function(weir_prefer_optimized_instances target)
+  target_link_options(${target} PRIVATE
+    LINKER:--whole-archive,$<TARGET_FILE:weir_std_instances>,--no-whole-archive)
+  target_link_libraries(${target} PRIVATE weir_std_instances)
+endfunction()
+
 # The command that adds an optional part to this build.
 function(weir_optional_command name into)
   file(RELATIVE_PATH build ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
@@ -88,6 +95,7 @@ function(weir_connector name)
     PREFIX "" OUTPUT_NAME ${name} CXX_VISIBILITY_PRESET hidden
     LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin/connectors)
   target_link_libraries(weir_plugin_${name} PRIVATE weir_connector_${name})
+  weir_prefer_optimized_instances(weir_plugin_${name})
   # Each plugin keeps its copy of the static libraries private.
   target_link_options(weir_plugin_${name} PRIVATE -Wl,--exclude-libs,ALL)
 endfunction()
