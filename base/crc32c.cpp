@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "base/crc32.hpp"
+
 namespace weir::base {
 
 std::uint32_t crc32c(bytes_view data, std::uint32_t seed) {
@@ -17,6 +19,10 @@ std::uint32_t crc32c(bytes_view data, std::uint32_t seed) {
         data = data.subspan(piece.size());
     }
     return ~state;
+}
+
+std::uint32_t crc32(std::string_view data) {
+    return crc32_gzip_refl(0, reinterpret_cast<const unsigned char*>(data.data()), data.size());
 }
 
 }  // namespace weir::base

@@ -21,7 +21,4 @@ class compressor {
 std::unique_ptr<compressor> make_gzip_compressor(int level);
 std::unique_ptr<compressor> make_zstd_compressor(int level);
 
-// gzip's checksum.
-std::uint32_t crc32(std::string_view data);
-
 }  // namespace weir::base

@@ -105,9 +105,4 @@ std::unique_ptr<inflater> make_deflate_inflater() {
     return out;
 }
 
-std::uint32_t crc32(std::string_view data) {
-    return static_cast<std::uint32_t>(
-        ::crc32_z(0, reinterpret_cast<const Bytef*>(data.data()), data.size()));
-}
-
 }  // namespace weir::base

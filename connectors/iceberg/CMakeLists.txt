@@ -14,5 +14,5 @@ weir_connector(iceberg OPTIONAL
   storage/storage_pool.cpp table/committer.cpp table/maintenance.cpp table/run_context.cpp
   table/table.cpp table/table_commit.cpp table/unused_files.cpp
   verify/catch_up.cpp verify/row_comparison.cpp verify/table_pair.cpp verify/verify.cpp
-  LINK weir_avro_codec weir_cdc weir_compress weir_files roaring MODULES libxxhash)
+  LINK weir_avro_codec weir_cdc weir_compress weir_crc weir_files roaring MODULES libxxhash)
 add_dependencies(weir_plugin_iceberg weir_plugin_lake)

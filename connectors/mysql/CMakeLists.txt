@@ -20,4 +20,4 @@ weir_connector(mysql OPTIONAL
   tables/later_masks.cpp tables/read_history.cpp tables/table_book.cpp tables/table_events.cpp
   verify/create_text.cpp verify/cutover_survey.cpp verify/provided_tables.cpp
   verify/table_outline.cpp
-  LINK weir_capture weir_compress Threads::Threads MODULES libmariadb)
+  LINK weir_capture weir_compress weir_crc Threads::Threads MODULES libmariadb)

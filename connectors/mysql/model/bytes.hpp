@@ -2,7 +2,9 @@
 #pragma once
 
 #include <algorithm>
+#include <bit>
 #include <cstdint>
+#include <cstring>
 #include <string>
 #include <string_view>
 
@@ -22,12 +24,16 @@ class byte_reader {
         rest_.remove_prefix(size);
         return out;
     }
-    // These take up to 8 bytes.
-    std::uint64_t little(std::size_t size) {
-        const auto bytes = take(size);
+    // These take up to 8 bytes. Inlining makes the size a constant.
+    [[gnu::always_inline]] std::uint64_t little(std::size_t size) {
         std::uint64_t out = 0;
-        for (auto index = bytes.size(); index-- > 0;)
-            out = out << 8U | static_cast<unsigned char>(bytes[index]);
+        if (size > rest_.size()) {
+            fail();
+            return out;
+        }
+        static_assert(std::endian::native == std::endian::little);
+        if (size > 0) std::memcpy(&out, rest_.data(), std::min(size, sizeof out));
+        rest_.remove_prefix(size);
         return out;
     }
     std::uint64_t big(std::size_t size) {

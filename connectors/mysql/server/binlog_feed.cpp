@@ -173,7 +173,9 @@ void binlog_feed::receive(const std::stop_token& stop) try {
         const auto bytes = server_->next_event();
         const bool has_event = bytes && !bytes->empty();
         if (has_event) block.add(*bytes);
-        if (has_event && block.size() < block_bytes && continues_transaction(*bytes)) continue;
+        // In a backlog, a block for each small transaction would cost a wakeup each.
+        const bool has_room = has_event && block.size() < block_bytes;
+        if (has_room && (continues_transaction(*bytes) || server_->has_input())) continue;
         while (!queue_.put(block, std::chrono::seconds(1))) {
         }
         if (has_event) continue;

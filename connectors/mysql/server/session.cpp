@@ -5,6 +5,7 @@
 #include <mysql.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -229,6 +230,11 @@ bool session::is_mariadb() const {
 
 unsigned long session::version() const {
     return mysql_get_server_version(state_->handle.get());
+}
+
+bool session::has_input() const {
+    int size = 0;
+    return ::ioctl(state_->socket, FIONREAD, &size) == 0 && size > 0;
 }
 
 void session::interrupt() const {

@@ -70,6 +70,8 @@ class session {
     result<> request_binlog(bool by_gtid_set, std::string_view request);
     // Valid until the next call. Empty at the end of the binlog, if the request does not wait.
     result<std::string_view> next_event();
+    // Whether the socket has bytes that the library has not read yet.
+    bool has_input() const;
 
     // Makes the running call and all later ones fail. Any thread may call it.
     void interrupt() const;
