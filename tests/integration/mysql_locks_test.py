@@ -3,9 +3,10 @@ Method: let statements fail in such transactions, and compare the copy with the 
 import contextlib
 
 import pymysql
-from mysql_pipeline import main, mysql_only
+from mysql_pipeline import main, mysql_only, only_on
 from sync_pair import scenario
 
+WITHOUT_GTIDS = "--gtid-mode=OFF", "--enforce-gtid-consistency=OFF"
 TABLES = """create table parents(id int primary key); insert into parents values (1);
     create table children(id int primary key, parent int,
         foreign key (parent) references parents(id));
@@ -61,19 +62,40 @@ def lost_rows_between_repeated_maps_are_a_problem(shop):
     opens_twice = "insert into parents select max(id) + 1 from parents for update"
     shop.apply("parents", opens_twice)
     assert not shop.source_problems()
-    run_locked(shop, "parents write", *(f"insert into parents values ({id})" for id in (7, 7, 8)))
-    shop.reports("may lack changes of table shop.parents", "LOCK TABLES")
-    shop.capture = {"on_difference": "accept"}
-    shop.restart()
-    shop.source(opens_twice)
+    for first, on_locked_write in (10, "warn"), (20, "warn"), (30, "ignore"):
+        shop.capture = {"on_difference": "accept"}
+        shop.restart()
+        shop.settle()
+        shop.capture = {"on_locked_write": on_locked_write}
+        shop.restart()
+        shop.settle()
+        assert not shop.source_problems()
+        run_locked(shop, "parents write",
+                   *(f"insert into parents values ({id})" for id in (first, first, first + 1)))
+        if on_locked_write == "warn":
+            shop.reports("may have wrong changes of table shop.parents", "on_locked_write")
     shop.settle()
     assert not shop.source_problems()
 
 
 @scenario
+@only_on("8.0", "8.4")
+def without_gtids_a_statement_without_an_end_is_only_reported(shop):
+    shop.use_own_server(*WITHOUT_GTIDS)
+    shop.source(TABLES + """; grant lock tables on *.* to weir; alter table log engine = MyISAM;
+        create trigger touch after update on audited for each row insert into log values (0)""")
+    shop.start_copy("parents", "children", "audited")
+    shop.apply("audited log",
+               "begin; insert into audited values (1); update audited set id = id; commit")
+    assert not shop.events("audited", "t")
+    run_locked(shop, "children write", add_children(1), add_children(1))
+    shop.reports("may have wrong changes of table shop.children")
+
+
+@scenario
 @mysql_only
 def rows_without_a_table_map_are_a_gap(shop):
-    shop.use_own_server("--gtid-mode=OFF", "--enforce-gtid-consistency=OFF")
+    shop.use_own_server(*WITHOUT_GTIDS)
     shop.source(TABLES + """; grant lock tables on *.* to weir;
         create table notes(id int primary key) engine = MyISAM""")
     shop.start_copy("parents")

@@ -203,7 +203,7 @@ result<> assembler::add_content(std::string_view bytes, const event& next) {
     if (is_query) return add_query(next);
     if (next.type == table_map) return add_table_map(bytes, next);
     if (next.type == xa_prepare) return prepare(next);
-    if (!start_.is_mariadb) current_.facts.doubts = maps_.take_doubts();
+    if (!start_.is_mariadb) current_.facts.doubts = maps_.take_doubts(current_.facts.id.is_set());
     commit();
     return {};
 }

@@ -7,14 +7,14 @@
 namespace weir::connectors::mysql {
 
 void statement_maps::add(std::uint64_t table_id, std::shared_ptr<const table_interest> table) {
-    if (new_ids_.empty()) add_wanted(doubts_.unended);
+    if (new_ids_.empty()) add_wanted(unended_);
     new_ids_.push_back(table_id);
     tables_[table_id] = std::move(table);
 }
 
 std::shared_ptr<const table_interest> statement_maps::find_for_rows(std::uint64_t table_id,
                                                                     bool ends_statement) {
-    if (has_repeated_maps()) add_wanted(doubts_.repeated);
+    if (has_repeated_maps()) add_wanted(repeated_);
     new_ids_.clear();
     const auto found = tables_.find(table_id);
     auto out = found == tables_.end() ? nullptr : found->second;
@@ -22,15 +22,20 @@ std::shared_ptr<const table_interest> statement_maps::find_for_rows(std::uint64_
     return out;
 }
 
-doubtful_tables statement_maps::take_doubts() {
-    add_wanted(doubts_.unended);
-    return std::exchange(doubts_, {});
+doubtful_tables statement_maps::take_doubts(bool has_gtid) {
+    add_wanted(unended_);
+    doubtful_tables out = {.suspected = std::exchange(repeated_, {})};
+    (has_gtid ? out.damaged : out.suspected).merge(std::exchange(unended_, {}));
+    for (const auto& each : out.damaged)
+        out.suspected.erase(each);
+    return out;
 }
 
 void statement_maps::clear() {
     tables_.clear();
     new_ids_.clear();
-    doubts_ = {};
+    unended_.clear();
+    repeated_.clear();
 }
 
 bool statement_maps::has_repeated_maps() const {

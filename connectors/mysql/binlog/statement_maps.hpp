@@ -20,9 +20,8 @@ struct table_interest {
 
 // The wanted tables for which a transaction may lack rows, or have rows that were undone.
 struct doubtful_tables {
-    std::set<table_name> unended = {};  // their statement has no last row event
-    // Their statement has all its maps repeatedly. So has one that opens a table twice for writing.
-    std::set<table_name> repeated = {};
+    std::set<table_name> damaged = {};
+    std::set<table_name> suspected = {};  // a harmless statement can leave the same events
 };
 
 class statement_maps {
@@ -31,8 +30,8 @@ class statement_maps {
     // For each row event. Returns null if the table has no map.
     std::shared_ptr<const table_interest> find_for_rows(std::uint64_t table_id,
                                                         bool ends_statement);
-    // At the commit.
-    doubtful_tables take_doubts();
+    // At the commit. Without a GTID, a statement may mix tables with and without transactions.
+    doubtful_tables take_doubts(bool has_gtid);
     void clear();
 
   private:
@@ -41,7 +40,8 @@ class statement_maps {
 
     std::map<std::uint64_t, std::shared_ptr<const table_interest>> tables_;
     std::vector<std::uint64_t> new_ids_;  // of the maps since the last row event
-    doubtful_tables doubts_;
+    std::set<table_name> unended_;        // their statement has no last row event
+    std::set<table_name> repeated_;       // their statement has all its maps repeatedly
 };
 
 }  // namespace weir::connectors::mysql

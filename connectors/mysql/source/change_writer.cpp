@@ -59,7 +59,7 @@ result<> change_writer::write() {
             if (auto taken = take_event(**next); !taken) return taken;
             continue;
         }
-        repair_unended();
+        repair_damaged();
         if (has_records_) task.writer->end(context_);
         ++task.counts.transactions;
         task.counts.last_commit_us = context_.committed_us;
@@ -170,8 +170,8 @@ void change_writer::repair_all() {
 }
 
 // The truncate event must follow the rows, which may be those of a failed statement.
-void change_writer::repair_unended() {
-    for (const auto& name : with_.stream.committed()->doubts.unended) {
+void change_writer::repair_damaged() {
+    for (const auto& name : with_.stream.committed()->doubts.damaged) {
         follow_unknown_change(name);
         if (auto* table = with_.task.tables.find(name))
             with_.events.repair(*table, row_effect::replaces_rows,

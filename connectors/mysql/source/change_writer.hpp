@@ -37,7 +37,7 @@ class change_writer {
     result<> follow_missing(const transaction& committed);
     result<> begin(const transaction& committed);
     void repair_all();
-    void repair_unended();
+    void repair_damaged();
     result<> follow_ddl(statement parsed);
     result<> check_keys(const statement& parsed);
     void write_truncate(table_state& table);

@@ -1,23 +1,19 @@
 #include "connectors/mysql/source/lock_watch.hpp"
 
-#include <algorithm>
-
 namespace weir::connectors::mysql {
 
 result<> lock_watch::check(const transaction& committed) {
-    auto& reported = task_.stored.repeated_maps;
-    for (const auto& name : committed.doubts.repeated) {
-        if (committed.doubts.unended.contains(name) || std::ranges::count(reported, name) > 0)
-            continue;
+    if (!task_.settings.reports_locked_writes) return {};
+    for (const auto& name : committed.doubts.suspected) {
+        const auto text = "the binlog may have wrong changes of table " + name.text() +
+                          ", as after a commit that follows an error under LOCK TABLES; `weir "
+                          "verify` shows whether it does. Some harmless statements look the same; "
+                          "if your sessions never commit after such an error, set "
+                          "on_locked_write = \"ignore\"";
+        if (task_.stored.doubt.contains(text)) continue;
         const auto is_possible = may_have_locked(committed);
         if (!is_possible) return pass(is_possible);
-        if (!*is_possible) return {};
-        reported.push_back(name);
-        task_.note_doubt("the binlog may lack changes of table " + name.text() +
-                         ", which MySQL loses if a transaction continues after an error under "
-                         "LOCK TABLES; `weir verify` shows whether it does. The source reports "
-                         "this only once, because a statement that opens the table twice for "
-                         "writing looks the same");
+        if (*is_possible) task_.note_doubt(text);
     }
     return {};
 }

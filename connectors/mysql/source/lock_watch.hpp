@@ -1,4 +1,4 @@
-// lock_watch: decides whether repeated table maps may stand for rows that MySQL has lost under
+// lock_watch: reports the suspected tables of a transaction, unless the server has run no
 // LOCK TABLES (binlog/README.md). Blocks; lasts as long as one connection to the server.
 #pragma once
 
@@ -10,7 +10,6 @@ class lock_watch {
   public:
     explicit lock_watch(task_state& task) : task_(task) {}
 
-    // Reports each table once, because a harmless statement may repeat its maps every time.
     result<> check(const transaction& committed);
 
   private:

@@ -74,6 +74,11 @@ constexpr sdk::option rows[] = {
      .text =
          "Action when a foreign key may have changed a table without events. warn: show a problem; "
          "reread: read the table again after a truncate event, at most once a minute."},
+    {.name = "on_locked_write",
+     .initial = "warn",
+     .valid = "warn|ignore",
+     .text = "Action when a transaction looks like one whose rows MySQL has lost under LOCK "
+             "TABLES, but may be harmless. warn: show a problem; ignore: do nothing."},
     shared_option("on_difference"),
 
     // ---- Debezium's names

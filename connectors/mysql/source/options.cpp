@@ -83,6 +83,7 @@ class settings_reader : cdc::option_reader {
         out_.rereads_cascades = from_.text("on_cascade") == "reread";
         if (out_.rereads_cascades && out_.events.format == cdc::event_format::flat)
             wrong("on_cascade", "reread needs truncate events, which format = \"flat\" lacks");
+        out_.reports_locked_writes = from_.text("on_locked_write") == "warn";
         order_truncations(out_.events.columns);
         for (const auto& each : out_.events.keys) {
             if (!each.flaw.empty()) wrong("message.key.columns", each.flaw);

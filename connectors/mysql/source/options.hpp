@@ -43,6 +43,7 @@ struct source_settings {
     cdc::signal_settings signals;
     cdc::gap_action on_gap = cdc::gap_action::refuse;
     bool rereads_cascades = false;
+    bool reports_locked_writes = true;
     bool accepts_differences = false;
     std::chrono::milliseconds heartbeat{0};  // between records; 0: none
     std::uint64_t transaction_memory_bytes = 0;

@@ -98,7 +98,6 @@ bool read_stream(const tree& json, position& into) {
             .key_salt = std::string(json["key_salt"].string()),
             .last_table_id = number_of<std::uint32_t>(json["last_table"]),
             .stale_tables = names_in(json["stale_tables"]),
-            .repeated_maps = names_in(json["repeated_maps"]),
             .has_flushed_lazily = json["lazy_flush"].is_true(),
             .has_unsynced_binlog = json["unsynced_binlog"].is_true(),
             .filter = filter_in(json["filter"]),
@@ -348,7 +347,6 @@ std::string offset_of(const position& at) {
         out.set("takeover",
                 tree::object({{"event", at.takeover->events}, {"row", at.takeover->rows}}));
     if (!at.stale_tables.empty()) out.set("stale_tables", json_of(at.stale_tables));
-    if (!at.repeated_maps.empty()) out.set("repeated_maps", json_of(at.repeated_maps));
     if (at.has_flushed_lazily) out.set("lazy_flush", true);
     if (at.has_unsynced_binlog) out.set("unsynced_binlog", true);
     if (!at.filter.filter.empty()) out.set("filter", json_of(at.filter));

@@ -28,7 +28,6 @@ struct position {
     std::uint32_t last_table_id = 0;
     // Tables that a restart or crash may have changed. They are read again after the backlog.
     std::vector<table_name> stale_tables = {};
-    std::vector<table_name> repeated_maps = {};  // the tables that lock_watch has reported
     // innodb_flush_log_at_trx_commit has been 0 since the server's start.
     bool has_flushed_lazily = false;
     bool has_unsynced_binlog = false;  // the same for server_facts::may_lose_logged_commits()
