@@ -417,9 +417,7 @@ std::vector<std::string> read_name_list(token_reader& tokens) {
     return out;
 }
 
-}  // namespace
-
-statement read_statement(token_reader tokens) {
+statement read_in_one_mode(token_reader tokens) {
     auto whole = tokens;
     statement out;
     // MariaDB's SET STATEMENT variable = value FOR statement, which may be nested.
@@ -467,6 +465,25 @@ statement read_statement(token_reader tokens) {
         out.has_hash_name = has_hash_name(whole);
         out.foreign_keys = read_cascading_keys(whole);
     }
+    return out;
+}
+
+}  // namespace
+
+// After PREPARE or SET STATEMENT, the server may log another sql_mode than it has parsed with.
+statement read_statement(token_reader tokens) {
+    const auto other_tokens = tokens.with_other_escapes();
+    auto out = read_in_one_mode(std::move(tokens));
+    if (!other_tokens || (out.is != verb::alter && out.is != verb::create)) return out;
+    auto other = read_in_one_mode(*other_tokens);
+    if (other.foreign_keys.size() > out.foreign_keys.size())
+        out.foreign_keys = std::move(other.foreign_keys);
+    if (out.is == verb::create) return out;
+    raise_effect(out, other.effect);
+    if (other.renames.size() > out.renames.size() ||
+        other.dropped_columns.size() > out.dropped_columns.size())
+        raise_effect(out, row_effect::changes_values);
+    out.may_drop_rows |= other.may_drop_rows;
     return out;
 }
 

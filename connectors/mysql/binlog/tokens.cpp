@@ -40,6 +40,16 @@ token_reader::token_reader(std::string_view text, std::uint64_t sql_mode, std::s
                            dialect syntax)
     : rest_(text), sql_mode_(sql_mode), database_(database), syntax_(syntax), next_(read()) {}
 
+std::optional<token_reader> token_reader::with_other_escapes() const {
+    if (!rest_.contains(R"(\')") && !rest_.contains(R"(\")")) return std::nullopt;
+    auto out = *this;
+    out.sql_mode_ ^= no_backslash_escapes_mode;
+    auto whole = out;
+    while (!whole.at_end())
+        whole.take();
+    return whole.has_open_quote() ? std::nullopt : std::optional(std::move(out));
+}
+
 void token_reader::skip_comments() {
     const auto skip_past = [&](std::string_view end, std::size_t from) {
         const auto at = rest_.find(end, from);
@@ -144,7 +154,8 @@ bool token_reader::find(std::string_view words) {
 }
 
 std::optional<table_name> token_reader::take_table() {
-    const auto is_name = [&] { return next_.is == kind::word || next_.is == kind::quoted_name; };
+    // A string is a name here, because the logged sql_mode may lack ANSI_QUOTES.
+    const auto is_name = [&] { return next_.is != kind::end && next_.is != kind::symbol; };
     accept(".");  // MariaDB reads .t as a table of the default database
     if (!is_name()) return std::nullopt;
     auto first = take().text;

@@ -31,6 +31,10 @@ class token_reader {
                  dialect syntax);
     void use_database(std::string_view name) { database_ = name; }
 
+    // A copy with NO_BACKSLASH_ESCAPES inverted. Nothing unless the rest has a backslash before a
+    // quote, and its quotes are balanced in that mode.
+    std::optional<token_reader> with_other_escapes() const;
+
     bool is_mariadb() const { return syntax_.is_mariadb; }
     const token& peek() const { return next_; }
     token take();

@@ -178,6 +178,23 @@ TEST(mysql_statement, alter_keeps_rows_only_if_that_is_certain) {
     EXPECT_EQ(parsed("alter ignore table t add unique (a)").effect, row_effect::replaces_rows);
 }
 
+TEST(mysql_statement, counts_the_clauses_that_the_logged_mode_would_hide) {
+    constexpr std::uint64_t no_backslash_escapes = 1U << 20U;
+    const auto between = [](const std::string& quoted, const std::string& clause) {
+        return "alter table t add x int comment " + quoted + " " + clause + ", add y int comment " +
+               quoted;
+    };
+    const std::pair<std::string, std::uint64_t> cases[] = {{R"('it\'s')", no_backslash_escapes},
+                                                           {R"('C:\')", 0}};
+    for (const auto& [quoted, mode] : cases) {
+        EXPECT_NE(parsed(between(quoted, "default 3"), mode).effect, row_effect::none);
+        const auto cascade = between(quoted, "references p (id) on delete cascade");
+        EXPECT_EQ(parsed(cascade, mode).foreign_keys.size(), 1U) << quoted;
+    }
+    EXPECT_EQ(parsed(between(R"('it\'s')", "null")).effect, row_effect::none);
+    EXPECT_EQ(names_in(R"(SET STATEMENT sql_mode='' FOR TRUNCATE TABLE "t")"), "db.t");
+}
+
 TEST(mysql_statement, create_has_rows_only_with_a_query) {
     for (const auto* each : {"as select 1", "as table u", "as (values (1))"})
         EXPECT_EQ(parsed(std::string("create table t ") + each).effect, row_effect::changes_values);
