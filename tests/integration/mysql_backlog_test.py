@@ -102,6 +102,19 @@ def bytes_that_become_a_uuid_later_are_still_bytes(shop):
 
 
 @scenario
+@only_on("mariadb")
+def uuids_that_the_catalog_has_lost_are_still_uuids(shop):
+    key = "123e4567-e89b-12d3-a456-426655440000"
+    shop.after_backlog(f"""create table a(id uuid primary key, ip inet6, raw binary(4));
+        insert into a values ('{key}', '::1', 'abcd'); create table b like a;
+        alter table b rename column ip to host, modify raw inet4;
+        insert into b values ('{key}', '::1', '10.0.0.1'); drop table a, b""")
+    assert [each["after"] for each in shop.events("a", "c") + shop.events("b", "c")] == [
+        {"id": key, "ip": "::1", "raw": "\\x61626364"},
+        {"id": key, "host": "::1", "raw": "10.0.0.1"}]
+
+
+@scenario
 @mysql_only
 def an_added_table_gets_a_commit_that_is_under_way(shop):
     shop.use_own_server()

@@ -239,6 +239,26 @@ def an_offset_after_ddl_may_lack_its_gtid(shop):
 
 
 @scenario
+def an_offset_that_lacks_an_earlier_gtid_is_a_problem(shop):
+    server = shop.use_own_server()
+    shop.source(ITEMS)
+    other = "5" if server.is_mariadb else "00000000-0000-0000-0000-000000000005"
+    setting, usual = (("gtid_domain_id = 5", "gtid_domain_id = 0") if server.is_mariadb else
+                      (f"gtid_next = '{other}:1'", "gtid_next = automatic"))
+    shop.source(f"set {setting}; update items set n = 50; set {usual}; update items set n = 100")
+    shop.start_copy("items")
+    shop.settle()
+    shop.weir.ask("PUT", "/connectors/shop/stop")
+    shop.until(lambda: shop.weir.state("shop") == "STOPPED", "the stop")
+    stored = json.loads(shop.weir.page("/connectors/shop/offsets"))["offsets"][0]
+    stored["offset"]["gtids"] = ",".join(
+        each for each in stored["offset"]["gtids"].split(",") if not each.startswith(other))
+    shop.weir.ask("PATCH", "/connectors/shop/offsets", {"offsets": [stored]})
+    shop.weir.ask("PUT", "/connectors/shop/resume")
+    shop.reports("shop.items may have outdated rows", "the offset's gtids lack")
+
+
+@scenario
 def a_finished_snapshot_needs_no_binlog(shop):
     shop.use_own_server()
     shop.source(ITEMS)

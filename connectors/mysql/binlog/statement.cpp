@@ -252,7 +252,7 @@ void read_alter(token_reader& tokens, statement& into) {
         read_alter_clause(tokens, into);
         if (tokens.find(",")) tokens.take();
     }
-    // The server has parsed the statement with another sql_mode than it has logged.
+    // The server has read the quotes in another way.
     if (tokens.has_open_quote()) raise_effect(into, row_effect::replaces_rows);
     // The default may be that of the new column.
     if (!into.defaulted_columns.empty() && !into.added_columns.empty())
@@ -409,6 +409,27 @@ bool has_hash_name(token_reader tokens) {
     return false;
 }
 
+// A name is followed by its type, and that by an attribute or the end of the definition.
+declared_types read_declared_types(token_reader tokens) {
+    constexpr std::pair<std::string_view, column_kind> types[] = {
+        {"uuid", column_kind::uuid}, {"inet4", column_kind::inet4}, {"inet6", column_kind::inet6}};
+    constexpr std::string_view followers =
+        ", ) ; not null default primary unique key comment after first invisible check references "
+        "as generated";
+    declared_types out;
+    while (!tokens.at_end()) {
+        const bool may_be_name = !tokens.is("( , . add after column default drop to");
+        const auto name = tokens.take().text;
+        for (const auto& [word, kind] : types) {
+            if (!may_be_name || !tokens.is(word)) continue;
+            auto rest = tokens;
+            rest.take();
+            if (rest.at_end() || rest.is(followers)) out[base::lower(name)] = kind;
+        }
+    }
+    return out;
+}
+
 std::vector<std::string> read_name_list(token_reader& tokens) {
     std::vector<std::string> out;
     while (tokens.accept("( ,"))
@@ -417,7 +438,11 @@ std::vector<std::string> read_name_list(token_reader& tokens) {
     return out;
 }
 
-statement read_in_one_mode(token_reader tokens) {
+}  // namespace
+
+statement read_statement(token_reader tokens) {
+    // After PREPARE or SET STATEMENT, the server may log another sql_mode than it has parsed with.
+    tokens.choose_escapes();
     auto whole = tokens;
     statement out;
     // MariaDB's SET STATEMENT variable = value FOR statement, which may be nested.
@@ -464,26 +489,8 @@ statement read_in_one_mode(token_reader tokens) {
         whole.use_database(out.tables.front().database);
         out.has_hash_name = has_hash_name(whole);
         out.foreign_keys = read_cascading_keys(whole);
+        if (whole.is_mariadb()) out.types = read_declared_types(whole);
     }
-    return out;
-}
-
-}  // namespace
-
-// After PREPARE or SET STATEMENT, the server may log another sql_mode than it has parsed with.
-statement read_statement(token_reader tokens) {
-    const auto other_tokens = tokens.with_other_escapes();
-    auto out = read_in_one_mode(std::move(tokens));
-    if (!other_tokens || (out.is != verb::alter && out.is != verb::create)) return out;
-    auto other = read_in_one_mode(*other_tokens);
-    if (other.foreign_keys.size() > out.foreign_keys.size())
-        out.foreign_keys = std::move(other.foreign_keys);
-    if (out.is == verb::create) return out;
-    raise_effect(out, other.effect);
-    if (other.renames.size() > out.renames.size() ||
-        other.dropped_columns.size() > out.dropped_columns.size())
-        raise_effect(out, row_effect::changes_values);
-    out.may_drop_rows |= other.may_drop_rows;
     return out;
 }
 

@@ -2,6 +2,7 @@
 // may hold a password. Pure.
 #pragma once
 
+#include <map>
 #include <set>
 #include <string>
 #include <utility>
@@ -54,6 +55,9 @@ struct cascading_key {
     bool operator==(const cascading_key&) const = default;
 };
 
+// MariaDB's types that a table map shows as BINARY, by the names of their columns in lower case.
+using declared_types = std::map<std::string, column_kind>;
+
 struct statement {
     verb is = verb::other;
     std::vector<table_name> tables = {};
@@ -82,8 +86,9 @@ struct statement {
     std::vector<std::string> dropped_columns = {};
     std::vector<std::string> modified_columns = {};
     std::vector<column_definition> integer_columns = {};  // the new types, if they are integers
-    std::vector<std::string> defaulted_columns = {};      // named by ALTER COLUMN
-    std::vector<std::string> renumbered_columns = {};     // with AUTO_INCREMENT, which replaces a 0
+    declared_types types = {};
+    std::vector<std::string> defaulted_columns = {};   // named by ALTER COLUMN
+    std::vector<std::string> renumbered_columns = {};  // with AUTO_INCREMENT, which replaces a 0
     std::vector<std::pair<std::string, std::string>> renamed_columns = {};
     bool may_lack_renamed_column = false;  // IF EXISTS
     bool has_hash_name = false;            // see is_hash_name()

@@ -275,18 +275,18 @@ result<table_definition> definition_of(const table_map& map, const charset_finde
 }
 
 bool fits_storage(const table_map& map, const table_definition& definition) {
-    return std::ranges::equal(map.columns, definition.columns,
-                              [](const mapped_column& stored, const column_definition& known) {
-                                  using enum column_kind;
-                                  auto plain = plain_definition(stored);
-                                  plain.is_unsigned = known.is_unsigned;
-                                  if (plain.kind == text)
-                                      return std::ranges::count(
-                                                 std::array{text, binary, uuid, inet4, inet6},
-                                                 known.kind) > 0;
-                                  if (plain.kind == geometry && known.kind == point) return true;
-                                  return plain.has_type_of(known);
-                              });
+    return std::ranges::equal(
+        map.columns, definition.columns,
+        [](const mapped_column& stored, const column_definition& known) {
+            using enum column_kind;
+            auto plain = plain_definition(stored);
+            plain.is_unsigned = known.is_unsigned;
+            if (plain.kind == text)
+                return std::ranges::count(std::array{text, binary, uuid, inet4, inet6, vector},
+                                          known.kind) > 0;
+            if (plain.kind == geometry && known.kind == point) return true;
+            return plain.has_type_of(known);
+        });
 }
 
 }  // namespace weir::connectors::mysql

@@ -40,14 +40,16 @@ token_reader::token_reader(std::string_view text, std::uint64_t sql_mode, std::s
                            dialect syntax)
     : rest_(text), sql_mode_(sql_mode), database_(database), syntax_(syntax), next_(read()) {}
 
-std::optional<token_reader> token_reader::with_other_escapes() const {
-    if (!rest_.contains(R"(\')") && !rest_.contains(R"(\")")) return std::nullopt;
-    auto out = *this;
-    out.sql_mode_ ^= no_backslash_escapes_mode;
-    auto whole = out;
-    while (!whole.at_end())
-        whole.take();
-    return whole.has_open_quote() ? std::nullopt : std::optional(std::move(out));
+void token_reader::choose_escapes() {
+    const auto is_well_formed = [](token_reader tokens) {
+        while (!tokens.at_end() && !tokens.is("\\"))
+            tokens.take();
+        return tokens.at_end() && !tokens.has_open_quote();
+    };
+    if (!rest_.contains('\\') || is_well_formed(*this)) return;
+    auto other = *this;
+    other.sql_mode_ ^= no_backslash_escapes_mode;
+    if (is_well_formed(other)) sql_mode_ = other.sql_mode_;
 }
 
 void token_reader::skip_comments() {

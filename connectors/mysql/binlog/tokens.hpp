@@ -31,9 +31,9 @@ class token_reader {
                  dialect syntax);
     void use_database(std::string_view name) { database_ = name; }
 
-    // A copy with NO_BACKSLASH_ESCAPES inverted. Nothing unless the rest has a backslash before a
-    // quote, and its quotes are balanced in that mode.
-    std::optional<token_reader> with_other_escapes() const;
+    // Inverts NO_BACKSLASH_ESCAPES if only the other mode closes all quotes of the rest and leaves
+    // no backslash outside them.
+    void choose_escapes();
 
     bool is_mariadb() const { return syntax_.is_mariadb; }
     const token& peek() const { return next_; }

@@ -143,9 +143,12 @@ class order_scan {
     }
 
     void note_doubt(const std::string& topics, const gtid& late, std::string_view later) {
-        task_.note_doubt(topics + " may have outdated rows, because " +
-                         task_.server->address().text() + " had the transaction " + late.text() +
-                         " before the failover, and the source delivers it " + std::string(later) +
+        const auto cause = task_.stored.server.empty()
+                               ? "the offset's gtids lack the transaction " + late.text()
+                               : task_.server->address().text() + " had the transaction " +
+                                     late.text() + " before the failover";
+        task_.note_doubt(topics + " may have outdated rows, because " + cause +
+                         ", and the source delivers it " + std::string(later) +
                          "; `weir verify` lists such rows");
     }
 
@@ -153,7 +156,8 @@ class order_scan {
         if (reordered_ddl_)
             note_doubt("any topic", *reordered_ddl_, "out of order with a change of a schema");
         for (const auto& name : overtaken_) {
-            if (const auto* table = task_.tables.find(name); table != nullptr && table->is_present)
+            const bool is_unlisted = !task_.stored.has_surveyed && task_.settings.captures(name);
+            if (is_unlisted || task_.tables.find(name) != nullptr)
                 note_doubt("the topic of " + name.text(), undelivered_.at(name),
                            "after later ones");
         }

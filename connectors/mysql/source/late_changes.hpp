@@ -1,5 +1,5 @@
-// late_changes: after a failover, finds the transactions that the stream will deliver too late,
-// such as those that were written directly on the replica. Blocks.
+// late_changes: finds the transactions that the stream will deliver too late after a failover or
+// at an offset from outside, such as those that were written directly on the replica. Blocks.
 #pragma once
 
 #include "connectors/mysql/binlog/assembler.hpp"

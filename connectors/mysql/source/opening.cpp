@@ -117,7 +117,9 @@ result<> opening::connect(const std::optional<error>& gap) {
 result<> opening::note_server_change() {
     const auto& stored = task_.stored;
     has_other_server_ = !stored.server.empty() && stored.server != task_.facts.identity();
-    task_.has_moved |= has_other_server_;
+    // The GTIDs of an offset from outside may lack earlier transactions too.
+    task_.has_moved |=
+        has_other_server_ || (stored.server.empty() && stored.reached && stored.by_gtid);
     may_have_restarted_ = has_other_server_;
     may_have_crashed_ = false;
     // Each start of the server begins a new binlog file.

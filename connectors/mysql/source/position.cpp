@@ -167,6 +167,22 @@ cascading_key key_in(const tree& json) {
             json["sets_on_update"].is_true()};
 }
 
+tree json_of(const declared_types& types) {
+    auto out = tree::object();
+    for (const auto& [name, kind] : types)
+        out.set(name, std::string(1, static_cast<char>(kind)));
+    return out;
+}
+
+declared_types types_in(const tree& json) {
+    declared_types out;
+    for (const auto& [name, kind] : json.members()) {
+        if (kind.string().size() == 1)
+            out.emplace(name, static_cast<column_kind>(kind.string()[0]));
+    }
+    return out;
+}
+
 // Such a key is not stored, so its read starts over after a restart.
 bool hides_key(const table_state& table) {
     return table.definition && std::ranges::any_of(table.definition->key, [&](auto index) {
@@ -290,7 +306,8 @@ bool read_table(const tree& partition, const tree& json, table_state& into) {
                     .may_be_unlogged = json["may_be_unlogged"].is_true(),
                     .added_columns = texts_of(json["added_columns"]),
                     .has_unknown_columns = json["unknown_columns"].is_true(),
-                    .expected_columns = texts_of(json["expected_columns"])},
+                    .expected_columns = texts_of(json["expected_columns"]),
+                    .types = types_in(json["declared_types"])},
             .last_number = number_of<std::int16_t>(json["last_number"]),
             .former_columns = texts_of(json["former_columns"]),
             .rules = rules_in(json),
@@ -375,6 +392,7 @@ std::string offset_of(const table_state& table) {
                              {"may_be_unlogged", table.ddl.may_be_unlogged},
                              {"added_columns", tree::array_of(table.ddl.added_columns)},
                              {"expected_columns", tree::array_of(table.ddl.expected_columns)},
+                             {"declared_types", json_of(table.ddl.types)},
                              {"shadow_columns", tree::array_of(table.shadow.columns)},
                              {"unknown_columns", table.ddl.has_unknown_columns},
                              {"records", table.topic.has_records},

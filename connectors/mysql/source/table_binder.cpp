@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/text/ascii.hpp"
 #include "base/text/unicode_case.hpp"
 #include "connectors/mysql/snapshot/row_query.hpp"
 #include "connectors/mysql/values/relation_of.hpp"
@@ -16,14 +17,20 @@ bool has_sequence_columns(const table_map& map) {
     return map.columns.size() == 8 && map.columns.front().name == "next_not_cached_value";
 }
 
-// A table map shows MariaDB's own types as BINARY.
-bool agrees(const column_definition& mapped, const column_definition& known) {
+// A table map shows MariaDB's own types as BINARY, and its VECTOR as VARBINARY.
+bool may_stand_for(const column_definition& mapped, column_kind kind) {
     using enum column_kind;
-    if (mapped.name != known.name) return false;
-    if (mapped.has_type_of(known)) return true;
     if (mapped.kind != binary) return false;
-    return known.kind == inet4 ? mapped.size == 4
-                               : mapped.size == 16 && (known.kind == uuid || known.kind == inet6);
+    if (kind == uuid || kind == inet6) return mapped.size == 16;
+    return kind == inet4 ? mapped.size == 4 : kind == vector && mapped.size == 0;
+}
+
+void add_declared_types(const declared_types& types, table_definition& into) {
+    for (auto& column : into.columns) {
+        const auto found = types.find(base::lower(column.name));
+        if (found == types.end() || !may_stand_for(column, found->second)) continue;
+        column = {.name = column.name, .kind = found->second, .is_nullable = column.is_nullable};
+    }
 }
 
 // The definition may be from information_schema, which shows ? for a character beyond U+FFFF.
@@ -114,6 +121,11 @@ result<> table_binder::read_layout(std::string_view body, bound_table& into) {
 
 // The stored definition holds until DDL names the table. After that, the catalog may be ahead.
 result<> table_binder::add_catalog_facts(const table_name& name, table_definition& into) {
+    const auto agrees = [&](const column_definition& mapped, const column_definition& known) {
+        return mapped.name == known.name &&
+               (mapped.has_type_of(known) ||
+                (task_.facts.is_mariadb && may_stand_for(mapped, known.kind)));
+    };
     const auto* state = task_.tables.find(name);
     auto known =
         state != nullptr ? state->definition.value_or(table_definition()) : table_definition();
@@ -137,6 +149,7 @@ result<> table_binder::add_catalog_facts(const table_name& name, table_definitio
         column.size = same->size;
         column.initial = same->initial;
     }
+    if (state != nullptr) add_declared_types(state->ddl.types, into);
     return {};
 }
 

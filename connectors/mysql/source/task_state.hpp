@@ -48,7 +48,7 @@ struct task_state {
 
     event_origin origin = {};
     std::unique_ptr<cdc::event_writer> writer = {};
-    bool has_moved = false;  // to another server, whose order of transactions is not checked yet
+    bool has_moved = false;  // to another server or offset; see late_changes.hpp
     std::int64_t now_us = 0;
     std::size_t batch_bytes_max = 0;
     task_counts counts = {};

@@ -372,6 +372,8 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
         events_.renew(table, read_kind::definition);
         table.ddl.is_created = true;
         table.engine = model != nullptr ? model->engine : parsed.engine;
+        if (model != nullptr) table.ddl.types = declared_types_of(*model);
+        follow_declared_types(table, parsed);
         // The server has not restarted since it began this file.
         if (task_.origin.file == task_.facts.end.file) std::erase(task_.stored.stale_tables, name);
         if (model == nullptr) note_kept_rules(table);
@@ -439,6 +441,7 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
         model != nullptr && task_.settings.has_column_rules())
         inherit_names(*model, *table);
     follow_column_names(*table, parsed);
+    follow_declared_types(*table, parsed);
     // The table may now get rows that do not fit a shadow that was created earlier.
     table->shadow.safe_name.clear();
     // The next definition does not show a type that the key had in between.
@@ -531,6 +534,7 @@ void ddl_follower::take_name(const table_name& name, const table_state& former) 
             inherit_names(former, table);
         }
         table.ddl.has_unknown_columns = true;
+        table.ddl.types.clear();
         const bool may_lack_rows = may_differ(task_, std::exchange(table.engine, {}));
         const bool is_safe = std::exchange(table.shadow.safe_name, {}) == former.name.table;
         const auto effect =
@@ -540,6 +544,7 @@ void ddl_follower::take_name(const table_name& name, const table_state& former) 
     check_exclusion(table, former.name);
     events_.renew(table, read_kind::definition);
     table.engine = former.engine;
+    table.ddl.types = declared_types_of(former);
     table.masks.has_former_name |= former.masks.has_former_name || former.topic.has_any_records();
     check_origin(table, former, std::move(expected));
     keep_rules(former, name);

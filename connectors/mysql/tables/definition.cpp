@@ -203,6 +203,35 @@ std::string destination_of(const cdc::relation& table, const cdc::event_options&
     return topic_of(table, options) + (options.format == cdc::event_format::exact ? " exact" : "");
 }
 
+declared_types declared_types_of(const table_state& table) {
+    using enum column_kind;
+    if (table.ddl.is_altered || !table.definition) return table.ddl.types;
+    declared_types out;
+    for (const auto& each : table.definition->columns) {
+        if (each.kind == uuid || each.kind == inet4 || each.kind == inet6)
+            out[base::lower(each.name)] = each.kind;
+    }
+    return out;
+}
+
+void follow_declared_types(table_state& table, const statement& parsed) {
+    auto types = declared_types_of(table);
+    for (const auto* names : {&parsed.dropped_columns, &parsed.modified_columns}) {
+        for (const auto& each : *names)
+            types.erase(base::lower(each));
+    }
+    // One statement may swap two names.
+    table.ddl.types.clear();
+    for (const auto& [former, name] : parsed.renamed_columns) {
+        if (const auto moved = types.extract(base::lower(former)))
+            table.ddl.types[base::lower(name)] = moved.mapped();
+    }
+    // ADD COLUMN IF NOT EXISTS may have had no effect.
+    if (parsed.is == verb::create || !parsed.may_exist)
+        table.ddl.types.insert(parsed.types.begin(), parsed.types.end());
+    table.ddl.types.merge(types);
+}
+
 std::pair<std::string, std::string> option_digests(const cdc::relation& table,
                                                    const cdc::table_schema& schema,
                                                    const source_settings& settings) {

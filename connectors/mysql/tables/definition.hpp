@@ -37,6 +37,11 @@ void forget_column(table_state& table, std::string_view name);
 // Does not ask the catalog, which may be ahead of the stream.
 bool may_have_column(const table_state& table, const std::string& column);
 
+// Those of the table's statements, or else of its definition.
+declared_types declared_types_of(const table_state& table);
+// Call it for each CREATE or ALTER of the table.
+void follow_declared_types(table_state& table, const statement& parsed);
+
 // Digests of what the options do to the table's rows, and to its keys.
 std::pair<std::string, std::string> option_digests(const cdc::relation& table,
                                                    const cdc::table_schema& schema,

@@ -43,6 +43,7 @@ struct ddl_marks {
     bool has_unknown_columns = false;             // it may have gained columns besides those
     // A table from outside the capture has replaced it, and should have no other columns.
     std::vector<std::string> expected_columns = {};
+    declared_types types = {};  // the catalog may have lost these columns by now
 };
 
 // The values in a table's record keys that may later be replaced or confused.
@@ -148,6 +149,7 @@ struct table_state {
     // The table may have had DDL that the source has not seen.
     void note_unknown_change() {
         ddl.is_altered = ddl.has_unknown_columns = true;
+        ddl.types.clear();
         constraints.reset();
         shadow.safe_name.clear();
     }

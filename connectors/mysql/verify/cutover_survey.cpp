@@ -155,6 +155,9 @@ result<base::json::value> survey_server(session& server, const std::vector<table
     for (const auto& each : views)
         remarks.push_back("the view " + each +
                           " is not compared, and gets no changes after the switch");
+    remarks.push_back(
+        "in a session without a strict sql_mode, the source clips values and gives an omitted NOT "
+        "NULL column a zero or empty value; Postgres does neither");
     const auto writer = find_writer(server, copied);
     if (!writer) return pass(writer);
     if (auto listed = copied.empty() ? result<>() : list_uncopied(server, copied, remarks); !listed)

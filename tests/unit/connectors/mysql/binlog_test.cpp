@@ -162,18 +162,18 @@ TEST(mysql_statement, alter_keeps_rows_only_if_that_is_certain) {
     EXPECT_EQ(parsed("alter table t add t.a int after z, add (b decimal(9,2) unique, t.`c` int)")
                   .added_columns,
               (std::vector<std::string>{"a", "b", "c"}));
-    expect(
-        row_effect::changes_values,
-        {"add a int not null", "add a int default 1", "add (a int, b int as (1))", "add a serial",
-         "add c int, alter c set default 5", "modify a bigint", "drop b, change a a text",
-         "rename column a to b", "convert to character set latin1", "unheard of", "add a timestamp",
-         "add a timestamp default null", "add (a timestamp, b int null)"});
+    expect(row_effect::changes_values,
+           {"add a int not null", "add a int default 1", "add (a int, b int as (1))",
+            "add a serial", "add c int, alter c set default 5", "modify a bigint",
+            "drop b, change a a text", "rename column a to b", "convert to character set latin1",
+            "unheard of", "add a timestamp", "add a timestamp default null",
+            "add (a timestamp, b int null)", R"(add y int comment 'C:\', add z int default 3)"});
     expect(row_effect::replaces_rows,
            {"drop partition p0, p1", "truncate partition all",
             "reorganize partition p into (partition q values in (1))",
             "reorganize partition o, p into (partition q values in (1))",
             "modify id int as (a + 1) stored", "import tablespace", "engine = blackhole",
-            R"(add y int comment 'C:\', add z int default 3)", "comment 'x' engine blackhole",
+            "add y int comment 'open, add z int default 3", "comment 'x' engine blackhole",
             "engine = innodb engine = blackhole"});
     EXPECT_EQ(parsed("alter ignore table t add unique (a)").effect, row_effect::replaces_rows);
 }
@@ -191,8 +191,18 @@ TEST(mysql_statement, counts_the_clauses_that_the_logged_mode_would_hide) {
         const auto cascade = between(quoted, "references p (id) on delete cascade");
         EXPECT_EQ(parsed(cascade, mode).foreign_keys.size(), 1U) << quoted;
     }
-    EXPECT_EQ(parsed(between(R"('it\'s')", "null")).effect, row_effect::none);
+    EXPECT_EQ(parsed(between(R"('a user\'s rows, import as is')", "null")).effect,
+              row_effect::none);
     EXPECT_EQ(names_in(R"(SET STATEMENT sql_mode='' FOR TRUNCATE TABLE "t")"), "db.t");
+}
+
+TEST(mysql_statement, lists_the_types_that_a_table_map_hides) {
+    using enum column_kind;
+    EXPECT_EQ(parsed("create table t (`Id` uuid default uuid(), uuid binary(16), a inet4, b inet6)")
+                  .types,
+              (declared_types{{"id", uuid}, {"a", inet4}, {"b", inet6}}));
+    EXPECT_EQ(parsed("alter table t change id uuid binary(16), change a b uuid after uuid").types,
+              (declared_types{{"b", uuid}}));
 }
 
 TEST(mysql_statement, create_has_rows_only_with_a_query) {
