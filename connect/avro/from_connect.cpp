@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <cmath>
+#include <set>
 
 #include "base/text/ascii.hpp"
 #include "base/text/numbers.hpp"
@@ -191,8 +192,15 @@ class connect_mapper {
         out.set("name", name);
         if (!name.contains('.')) out.set("namespace", "");
         auto list = json_tree::array();
-        for (const auto& each : fields)
+        std::set<std::string_view> names;
+        for (const auto& each : fields) {
+            if (!names.insert(data::view(each.name)).second)
+                return fail(fmt::format(
+                    "the field '{}' occurs twice; if the source has adjusted the names of two "
+                    "columns, set its field.name.adjustment.mode to \"avro_unicode\"",
+                    data::view(each.name)));
             list.push_back(map_field(each));
+        }
         out.set("fields", std::move(list));
         return out;
     }

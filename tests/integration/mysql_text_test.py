@@ -4,6 +4,7 @@ import json
 
 import pymysql
 from mysql_pipeline import ITEMS, GATE, main, mysql_only, numbers, only_on
+from node import free_port
 from pipeline_process import weir
 from reading import read_to_end
 from sync_pair import EVOLVING, scenario
@@ -227,6 +228,21 @@ def columns_with_one_adjusted_name_are_a_problem(shop):
     shop.capture = {"format": "debezium", "field.name.adjustment.mode": "avro"}
     shop.run()
     shop.reports("shop.people has the columns 姓名 and 地址", "avro_unicode")
+
+
+@scenario
+def avro_names_the_option_for_columns_with_one_adjusted_name(shop):
+    shop.more = f'[registry]\nlisten = "127.0.0.1:{free_port()}"\n'
+    shop.capture = {"format": "debezium", "converter": "avro"}
+    shop.run()
+    shop.source("insert into marks values (1)")
+    shop.await_events("marks", 1)
+    shop.source("""create table people(id int primary key, `姓名` text, `地址` text);
+        insert into people values (1, 'a', 'b')""")
+    shop.stops("occurs twice", "avro_unicode")
+    shop.capture["field.name.adjustment.mode"] = "avro_unicode"
+    shop.restart()
+    shop.await_events("people", 1)
 
 
 @scenario
