@@ -110,11 +110,26 @@ class condition_writer {
             return std::unexpected("subqueries are not allowed");
         if (word == "cast" && next_is('('))
             return std::unexpected("write value::type instead of CAST");
+        if (word == "interval" && !syntax_.interval_units.empty()) return take_interval();
         if (next_is('\'')) return type_named(word);
         if (next_is('(') && lists(conditionals, word)) return word;
-        if (next_is('(') && lists(syntax_.functions, word))
-            return std::string(syntax_.function_prefix) + word;
+        if (next_is('(') && lists(syntax_.functions, word)) {
+            // With a blank before the parenthesis, MySQL takes NOW for a stored function.
+            rest_ = base::trim(rest_);
+            return std::string(syntax_.function_prefix) + word + take_symbol().value_or("");
+        }
         return column_named(word);
+    }
+
+    token take_interval() {
+        rest_ = base::trim(rest_);
+        const auto count = take_while(base::is_digit);
+        rest_ = base::trim(rest_);
+        const auto unit = base::lower(take_while(is_in_word));
+        if (!count.empty() && lists(syntax_.interval_units, unit))
+            return "interval " + count + " " + unit;
+        return std::unexpected("INTERVAL needs a whole number and one of these units: " +
+                               std::string(syntax_.interval_units));
     }
 
     token type_named(const std::string& name) const {

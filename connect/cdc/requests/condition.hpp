@@ -21,8 +21,9 @@ struct condition_syntax {
     std::string_view keywords;  // that the server never takes for a name
     std::string_view functions;
     std::string_view function_prefix = {};
-    std::string_view types;    // after :: or before a literal
-    std::string_view symbols;  // longer ones first
+    std::string_view types;                // after :: or before a literal
+    std::string_view interval_units = {};  // as in INTERVAL 1 DAY
+    std::string_view symbols;              // longer ones first
     char name_quote = '"';
     bool ignores_case = false;  // of column names
     std::string (*identifier)(std::string_view name);

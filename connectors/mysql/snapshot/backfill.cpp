@@ -20,6 +20,7 @@ constexpr cdc::condition_syntax mysql_conditions = {
         "abs ceil floor mod round length char_length lower upper left right substr now date year "
         "month",
     .types = "date time timestamp",
+    .interval_units = "microsecond second minute hour day week month quarter year",
     .symbols = "<> != <= >= = < > + - * / % , ( )",
     .name_quote = '`',
     .ignores_case = true,

@@ -26,6 +26,17 @@ result<> begin_transaction(session& server) {
     return server.execute("START TRANSACTION READ ONLY");
 }
 
+// A condition must select the same rows as in the user's own sessions.
+result<session_zone> use_default_zone(session& server) {
+    const auto rows = server.query(
+        "SELECT IF(@@global.time_zone = 'SYSTEM', @@global.system_time_zone, @@global.time_zone)");
+    if (!rows) return pass(rows);
+    if (const auto& name = rows->front()[0]; name == "UTC" || name == "+00:00")
+        return session_zone::utc;
+    if (auto done = server.execute("SET time_zone = DEFAULT"); !done) return pass(done);
+    return session_zone::other;
+}
+
 }  // namespace
 
 void chunk_reader::start(read_job job) {
@@ -107,13 +118,18 @@ result<session*> chunk_reader::second_session() {
 }
 
 result<> chunk_reader::run(const read_job& job) {
-    if (!server_ || !server_->execute("COMMIT")) {
+    const auto reset_session = [&] {
+        return server_->execute("COMMIT") &&
+               (zone_ == session_zone::utc || server_->execute("SET time_zone = '+00:00'"));
+    };
+    if (!server_ || !reset_session()) {
         auto opened = connect();
         if (!opened) return pass(opened);
         const std::scoped_lock lock(mutex_);
         if (is_cancelled_) return {};
         server_ = std::move(*opened);
     }
+    zone_ = session_zone::utc;
     const auto readable = check_readable(*server_, job.table, job.condition);
     const bool is_missing = !readable && is_missing_table(readable.error());
     if (!readable && !is_missing) return readable;
@@ -136,7 +152,10 @@ result<> chunk_reader::run(const read_job& job) {
     if (!charsets) return pass(charsets);
     chosen_key_ = record_key_of(job.table, table->definition, settings_.events);
     if (chosen_key_ == table->definition.key) chosen_key_.clear();
-    const row_query query(job.table, *table, std::move(*charsets));
+    const auto zone = job.condition.empty() ? zone_ : use_default_zone(*server_);
+    if (!zone) return pass(zone);
+    zone_ = *zone;
+    const row_query query(job.table, *table, std::move(*charsets), zone_);
     return table->definition.key.empty() ? read_keyless(job, query) : read_keyed(job, query);
 }
 

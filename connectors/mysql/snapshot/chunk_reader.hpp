@@ -85,6 +85,7 @@ class chunk_reader {
     std::string engine_;                              // of the job's table
     std::optional<constrained_columns> constraints_;  // likewise
     std::vector<std::uint16_t> chosen_key_;  // the record key, unless it is the table's own
+    session_zone zone_ = session_zone::utc;  // of server_
     std::unique_ptr<session> second_;
     std::mutex mutex_;  // for what follows, and for replacing the sessions
     std::condition_variable changed_;

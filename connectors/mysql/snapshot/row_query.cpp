@@ -24,8 +24,16 @@ bool is_stored_as_bytes(const column_definition& column) {
            column.kind == column_kind::inet6;
 }
 
-std::string value_sql(const column_definition& column) {
+bool needs_shift_to_utc(const column_definition& column, session_zone zone) {
+    return column.kind == column_kind::timestamp && zone != session_zone::utc;
+}
+
+std::string value_sql(const column_definition& column, session_zone zone) {
     const auto name = quoted_name(column.name);
+    // A local time is ambiguous when the clock is set back, but the stored seconds are not.
+    if (needs_shift_to_utc(column, zone))
+        return "IF(UNIX_TIMESTAMP(" + name + ") > 0, TIMESTAMP '1970-01-01 00:00:00' + INTERVAL " +
+               "UNIX_TIMESTAMP(" + name + ") SECOND, CAST(" + name + " AS DATETIME))";
     // The server rounds the text of a FLOAT, but not that of a computed double.
     if (column.kind == column_kind::float32 || column.kind == column_kind::float64)
         return name + " * 1e0";
@@ -78,11 +86,11 @@ std::string literal_of(const column_definition& column, std::string_view raw) {
 }  // namespace
 
 row_query::row_query(const table_name& name, described_table table,
-                     std::vector<const charset*> charsets)
-    : table_(std::move(table)), charsets_(std::move(charsets)), select_("SELECT ") {
+                     std::vector<const charset*> charsets, session_zone zone)
+    : table_(std::move(table)), charsets_(std::move(charsets)), zone_(zone), select_("SELECT ") {
     const auto& columns = table_.definition.columns;
     for (const auto& each : columns)
-        select_ += (&each == columns.data() ? "" : ", ") + value_sql(each);
+        select_ += (&each == columns.data() ? "" : ", ") + value_sql(each, zone_);
     choose_order();
     auto count = columns.size();
     for (std::size_t part = 0; part < table_.definition.key.size(); ++part) {
@@ -133,7 +141,9 @@ std::string row_query::after_sql(const std::vector<std::string>& after) const {
     std::string out;
     std::string equal;
     for (std::size_t index = 0; index < key.size(); ++index) {
-        const auto name = order_sql(index);
+        const auto& column = table_.definition.columns[key[index]];
+        const auto name =
+            needs_shift_to_utc(column, zone_) ? value_sql(column, zone_) : order_sql(index);
         out.append(index == 0 ? "" : " OR ")
             .append(equal)
             .append(name)

@@ -15,10 +15,14 @@ inline constexpr auto unreadable_value_text =
     "the server has sent a value that does not fit its column's type. If the table has large JSON "
     "values, raise the server's max_allowed_packet above the length of their text";
 
+// The cells and keys have each TIMESTAMP in UTC in either case.
+enum class session_zone : std::uint8_t { utc, other };
+
 class row_query {
   public:
     // `charsets` has one for each column; null unless it is text.
-    row_query(const table_name& name, described_table table, std::vector<const charset*> charsets);
+    row_query(const table_name& name, described_table table, std::vector<const charset*> charsets,
+              session_zone zone = session_zone::utc);
 
     const table_definition& definition() const { return table_.definition; }
 
@@ -44,6 +48,7 @@ class row_query {
 
     described_table table_;
     std::vector<const charset*> charsets_;
+    session_zone zone_;
     std::string select_;
     std::string index_hint_;
     bool sorts_by_bytes_ = false;

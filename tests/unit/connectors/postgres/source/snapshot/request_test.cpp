@@ -20,7 +20,7 @@ TEST(snapshot_condition, is_written_again_token_by_token) {
     EXPECT_EQ(condition_sql("ID NOT BETWEEN -1 AND 2.5"), R"(( "id" not between - 1 and 2.5 ))");
     EXPECT_EQ(
         condition_sql(R"(lower("A ""b"::text)<>'it''s;--')"),
-        R"(( pg_catalog.lower ( "A ""b" :: text ) <> )" + connection::literal("it's;--") + " )");
+        R"(( pg_catalog.lower( "A ""b" :: text ) <> )" + connection::literal("it's;--") + " )");
     EXPECT_TRUE(condition_sql("version > now() - interval '1 day' or id = any(array[1, 2])"));
 }
 

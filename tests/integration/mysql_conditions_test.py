@@ -1,0 +1,77 @@
+"""Goal: a filter or condition selects the rows that the user's own sessions would, and their times
+stay in UTC. Method: read tables from a server whose zone has daylight saving time."""
+import os
+from unittest import mock
+
+from mysql_pipeline import main, numbers
+from pipeline_process import weir
+from sync_pair import scenario
+
+SECONDS_IN_COPY = "select id, extract(epoch from ts) from shop.{} where isfinite(ts)"
+
+
+def use_server_in_new_york(shop):
+    with mock.patch.dict(os.environ, TZ="America/New_York"):
+        shop.use_own_server("--default-time-zone=SYSTEM")
+
+
+@scenario
+def a_filter_has_the_servers_time_zone(shop):
+    use_server_in_new_york(shop)
+    keys = {"by_id": "id", "by_time": "ts, id", "newest_first": "ts desc, id", "later": "n, ts"}
+    # The rows pass through the hour that the clock repeats on that day.
+    for name, key in keys.items():
+        shop.source(f"""set sql_mode = '';
+            create table {name}(id int, n int, ts timestamp(3) not null default 0,
+                other timestamp null, primary key ({key}));
+            insert into {name} select g, g % 2, from_unixtime(1730610000.25 + 45 * g), null
+                from {numbers(400)};
+            insert into {name}(id, n, other) values (0, 0, 0)""")
+    shop.source("create table whole like by_id; insert into whole select * from by_id")
+    condition = "ts < '2024-11-03 03:00'"
+    shop.capture = {"snapshot.chunk_rows": 100,
+                    "snapshot.filter": {f"shop.{name}": condition for name in keys}}
+    shop.start_copy("marks")
+    seconds = "select id, unix_timestamp(ts) from {} where id > 0"
+    shop.expect(SECONDS_IN_COPY.format("whole"), *shop.source(seconds.format("whole")))
+    for name in keys:
+        rows = shop.server.sql(
+            f"set time_zone = default; {seconds.format(name)} and {condition}", "shop")
+        assert len(rows) == 239, len(rows)
+        shop.expect(SECONDS_IN_COPY.format(name), *rows)
+        shop.expect(f"select id, ts::text, other::text from shop.{name} where other is not null",
+                    (0, "-infinity", "-infinity"))
+        assert len(shop.events(name)) == 240, name
+
+
+@scenario
+def a_condition_compares_with_the_local_time(shop):
+    use_server_in_new_york(shop)
+    shop.source("""set time_zone = default; create table visits(id int primary key, at datetime);
+        insert into visits values (1, now()), (2, now() - interval 3 hour)""")
+    shop.start_copy("visits")
+    done = weir("snapshot", "shop", "shop.visits", "--where", "at > now() - INTERVAL 2 hour",
+                "--file", shop.weir.file)
+    assert done.returncode == 0, done
+    shop.settle()
+    assert shop.ids("visits") == [1, 2, 1]
+    done = weir("snapshot", "shop", "shop.visits", "--where", "at > now() - interval id hour",
+                "--file", shop.weir.file)
+    assert done.returncode != 0 and "INTERVAL needs" in done.stderr, done
+
+
+@scenario
+def each_function_of_the_manual_works_in_a_condition(shop):
+    shop.source("create table t(id int primary key, s text); insert into t values (1, 'a')")
+    shop.start_copy("t")
+    calls = """coalesce(s) nullif(id,0) greatest(id,0) least(id,0) abs(id) ceil(id) floor(id)
+        mod(id,2) round(id) length(s) char_length(s) lower(s) upper(s) left(s,1) right(s,1)
+        substr(s,1) now() date(now()) year(now()) month(now())"""
+    condition = " and ".join(f"{each} is not null" for each in calls.split())
+    done = weir("snapshot", "shop", "shop.t", "--where", condition, "--file", shop.weir.file)
+    assert done.returncode == 0, done
+    shop.settle()
+    assert shop.ids("t") == [1, 1]
+
+
+main()
