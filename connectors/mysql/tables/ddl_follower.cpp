@@ -512,7 +512,7 @@ void ddl_follower::check_origin(table_state& table, const table_state& former,
 void ddl_follower::check_exclusion(const table_state& table, const table_name& former) {
     if (!task_.settings.excludes_rows_of(former)) return;
     // The survey at the start lists a new table before the stream has had its rename.
-    if (table.definition || table.topic.definition_count > 0 || table.topic.has_changes) return;
+    if (table.definition || !table.topic.destinations.empty()) return;
     task_.note_doubt("the excluded table " + former.text() + " was renamed to " +
                      table.name.text() +
                      ", which is captured; if its rows must stay private, exclude that name too, "
