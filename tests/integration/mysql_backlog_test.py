@@ -115,6 +115,27 @@ def uuids_that_the_catalog_has_lost_are_still_uuids(shop):
 
 
 @scenario
+@only_on("mariadb")
+def a_change_has_the_type_that_its_column_was_declared_with(shop):
+    key = "123e4567-e89b-12d3-a456-426655440000"
+    as_bytes = "\\x" + b"0123456789abcdef".hex()
+    # The statements before and after the insert, its value, and the value of its event.
+    cases = (("drop u, add u inet6", "add z int", "::1", "::1"),
+             ("modify u binary(16)", "add z int", "0123456789abcdef", as_bytes),
+             ("drop u, add u binary(16)", "drop u, add u uuid", "0123456789abcdef", as_bytes),
+             ("drop u; alter table {} add if not exists u uuid", "drop u", key, key))
+    backlog = []
+    for number, (before, after, value, _) in enumerate(cases):
+        name = f"t{number}"
+        shop.source(f"create table {name}(id int primary key, u uuid)")
+        backlog += [f"alter table {name} {before.format(name)}",
+                    f"insert into {name} values (1, '{value}')", f"alter table {name} {after}"]
+    shop.after_backlog(";".join(backlog))
+    for number, case in enumerate(cases):
+        assert shop.events(f"t{number}", "c")[0]["after"]["u"] == case[3], case
+
+
+@scenario
 @mysql_only
 def an_added_table_gets_a_commit_that_is_under_way(shop):
     shop.use_own_server()

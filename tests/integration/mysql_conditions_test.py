@@ -45,6 +45,30 @@ def a_filter_has_the_servers_time_zone(shop):
 
 
 @scenario
+def a_chunk_continues_by_the_index_beside_a_change_of_the_clock(shop):
+    use_server_in_new_york(shop)
+    # A chunk ends a day after or before the hour that the clock skips, or at the type's limits.
+    tables = {"spring": ("ts", 1710120000), "eve": ("ts desc", 1709938000), "first": ("ts", 0),
+              "last": ("ts desc", 2147460000), "years": ("n, ts", 1500000000)}
+    for name, (key, start) in tables.items():
+        step = 864000 if name == "years" else 45
+        shop.source(f"""create table {name}(id int, n int, ts timestamp not null,
+                primary key ({key}));
+            insert into {name} select g, 0, from_unixtime({start} + {step} * g)
+                from {numbers(400)}""")
+    shop.capture = {"snapshot.chunk_rows": 100,
+                    "snapshot.filter": {f"shop.{name}": "id > 0" for name in tables}}
+    shop.start_copy("marks")
+    for name in tables:
+        shop.expect(f"select count(*) from shop.{name}", 400)
+        assert len(shop.events(name)) == 400, name
+    if not shop.server.is_mariadb:
+        [(reads,)] = shop.source("""select count_fetch
+            from performance_schema.table_io_waits_summary_by_table where object_name = 'years'""")
+        assert reads < 500, reads
+
+
+@scenario
 def a_condition_compares_with_the_local_time(shop):
     use_server_in_new_york(shop)
     shop.source("""set time_zone = default; create table visits(id int primary key, at datetime);

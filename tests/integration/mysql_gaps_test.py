@@ -190,14 +190,23 @@ def a_restored_dump_is_a_gap(shop):
     shop.stops("changes are missing", "on_gap")
 
 
+def stop_at_offset(shop):
+    shop.settle()
+    shop.weir.ask("PUT", "/connectors/shop/stop")
+    shop.until(lambda: shop.weir.state("shop") == "STOPPED", "the stop")
+    return json.loads(shop.weir.page("/connectors/shop/offsets"))["offsets"][0]
+
+
+def resume_at_offset(shop, stored):
+    shop.weir.ask("PATCH", "/connectors/shop/offsets", {"offsets": [stored]})
+    shop.weir.ask("PUT", "/connectors/shop/resume")
+
+
 @scenario
 def an_offset_that_cannot_work_is_refused(shop):
     shop.source(ITEMS)
     shop.start_copy("items")
-    shop.settle()
-    shop.weir.ask("PUT", "/connectors/shop/stop")
-    shop.until(lambda: shop.weir.state("shop") == "STOPPED", "the stop")
-    stored = json.loads(shop.weir.page("/connectors/shop/offsets"))["offsets"][0]
+    stored = stop_at_offset(shop)
 
     def refuses(offset, cause):
         try:
@@ -225,16 +234,12 @@ def an_offset_that_cannot_work_is_refused(shop):
 def an_offset_after_ddl_may_lack_its_gtid(shop):
     shop.source(ITEMS)
     shop.start_copy("items")
-    shop.settle()
-    shop.weir.ask("PUT", "/connectors/shop/stop")
-    shop.until(lambda: shop.weir.state("shop") == "STOPPED", "the stop")
-    stored = json.loads(shop.weir.page("/connectors/shop/offsets"))["offsets"][0]
+    stored = stop_at_offset(shop)
     shop.source("create index by_n on items(n)")
     file, size = shop.source("show binary logs")[-1][:2]
     stored["offset"].update(file=file, pos=size, server_id=shop.source("select @@server_id")[0][0])
     shop.source("insert into items(id) values (4)")
-    shop.weir.ask("PATCH", "/connectors/shop/offsets", {"offsets": [stored]})
-    shop.weir.ask("PUT", "/connectors/shop/resume")
+    resume_at_offset(shop, stored)
     shop.equal("items")
 
 
@@ -247,15 +252,29 @@ def an_offset_that_lacks_an_earlier_gtid_is_a_problem(shop):
                       (f"gtid_next = '{other}:1'", "gtid_next = automatic"))
     shop.source(f"set {setting}; update items set n = 50; set {usual}; update items set n = 100")
     shop.start_copy("items")
-    shop.settle()
-    shop.weir.ask("PUT", "/connectors/shop/stop")
-    shop.until(lambda: shop.weir.state("shop") == "STOPPED", "the stop")
-    stored = json.loads(shop.weir.page("/connectors/shop/offsets"))["offsets"][0]
+    stored = stop_at_offset(shop)
     stored["offset"]["gtids"] = ",".join(
         each for each in stored["offset"]["gtids"].split(",") if not each.startswith(other))
-    shop.weir.ask("PATCH", "/connectors/shop/offsets", {"offsets": [stored]})
-    shop.weir.ask("PUT", "/connectors/shop/resume")
+    resume_at_offset(shop, stored)
     shop.reports("shop.items may have outdated rows", "the offset's gtids lack")
+
+
+@scenario
+@only_on("8.4", "9")
+def an_offset_within_a_compressed_transaction_names_its_cause(shop):
+    shop.source(ITEMS)
+    shop.start_copy("items")
+    stored = stop_at_offset(shop)
+    file, start, _, _, gtids = shop.source("show binary log status")[0]
+    shop.source("""set binlog_transaction_compression = on;
+        insert into items select id + 3, n, repeat('a', 20) from items""")
+    [payload] = [each for each in shop.source(f"show binlog events in '{file}' from {start}")
+                 if each[2] == "Transaction_payload"]
+    # Debezium counts the rows of an event, but not the events within a payload.
+    stored["offset"] = {"file": file, "pos": payload[1], "gtids": gtids, "row": 2,
+                        "server_id": payload[3]}
+    resume_at_offset(shop, stored)
+    shop.stops("binlog_transaction_compression")
 
 
 @scenario

@@ -148,6 +148,13 @@ result<> assembler::dispatch(std::string_view bytes, const event& next) {
             commit();
             return {};
         case compressed_transaction:
+            // Debezium does not count the events within it.
+            if (start_.takeover && start_.takeover->events == 0)
+                return fail("Debezium has stopped within the compressed transaction at " +
+                            start_.from.text() +
+                            ", and its offset does not show where. Switch "
+                            "binlog_transaction_compression off, let Debezium deliver a later "
+                            "change, and import its new offset");
             return for_each_inner_event(next.body, [&](std::string_view inner) -> result<> {
                 if (is_committed_) return damaged(next);
                 return add_content(inner, *read_event(inner));

@@ -347,11 +347,24 @@ void read_rename(token_reader& tokens, statement& into) {
     }
 }
 
+std::vector<std::string> read_name_list(token_reader& tokens) {
+    std::vector<std::string> out;
+    while (tokens.accept("( ,"))
+        out.push_back(tokens.take().text);
+    tokens.accept(")");
+    return out;
+}
+
 // All tables of an UPDATE or DELETE before `end`, since a join may write any of them.
 void read_joined_tables(token_reader& tokens, std::string_view end, statement& into) {
     tokens.skip("low_priority ignore");
+    bool has_join = false;
     for (bool expects_table = true; !tokens.at_end() && (tokens.depth() > 0 || !tokens.is(end));) {
-        if (tokens.accept("from using join straight_join ,"))
+        has_join |= tokens.is("join straight_join");
+        // After a join, USING lists columns.
+        if (has_join && tokens.accept("using"))
+            read_name_list(tokens);
+        else if (tokens.accept("from using join straight_join ,"))
             expects_table = true;
         else if (tokens.is("(") || !std::exchange(expects_table, false))
             tokens.take();
@@ -418,8 +431,9 @@ declared_types read_declared_types(token_reader tokens) {
         "as generated";
     declared_types out;
     while (!tokens.at_end()) {
-        const bool may_be_name = !tokens.is("( , . add after column default drop to");
+        const bool may_be_name = !tokens.is("( ) , . add after as column default drop to");
         const auto name = tokens.take().text;
+        if (may_be_name && tokens.is("binary")) out[base::lower(name)] = column_kind::binary;
         for (const auto& [word, kind] : types) {
             if (!may_be_name || !tokens.is(word)) continue;
             auto rest = tokens;
@@ -427,14 +441,6 @@ declared_types read_declared_types(token_reader tokens) {
             if (rest.at_end() || rest.is(followers)) out[base::lower(name)] = kind;
         }
     }
-    return out;
-}
-
-std::vector<std::string> read_name_list(token_reader& tokens) {
-    std::vector<std::string> out;
-    while (tokens.accept("( ,"))
-        out.push_back(tokens.take().text);
-    tokens.accept(")");
     return out;
 }
 

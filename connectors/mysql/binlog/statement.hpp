@@ -55,7 +55,7 @@ struct cascading_key {
     bool operator==(const cascading_key&) const = default;
 };
 
-// MariaDB's types that a table map shows as BINARY, by the names of their columns in lower case.
+// The types that MariaDB's table maps show as BINARY, by the names of their columns in lower case.
 using declared_types = std::map<std::string, column_kind>;
 
 struct statement {

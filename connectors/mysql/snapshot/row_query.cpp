@@ -41,6 +41,21 @@ std::string value_sql(const column_definition& column, session_zone zone) {
     return is_stored_as_bytes(column) ? "CAST(" + name + " AS BINARY)" : name;
 }
 
+// Each is empty, or a condition that ends with AND.
+struct time_bounds {
+    std::string lower;
+    std::string upper;
+};
+
+// An index cannot serve the comparison in UTC, but it serves these. No zone is a day off UTC.
+time_bounds loose_bounds(const column_definition& column, const std::string& utc_literal) {
+    // The bounds must be valid values of the type.
+    if (utc_literal < "'1970-01-04" || utc_literal > "'2038-01-15") return {};
+    const auto name = quoted_name(column.name);
+    return {name + " >= " + utc_literal + " - INTERVAL 1 DAY AND ",
+            name + " <= " + utc_literal + " + INTERVAL 1 DAY AND "};
+}
+
 // The server compares such a SET as a signed number, but sorts it as an unsigned one.
 bool has_sign_bit(const column_definition& column) {
     return column.kind == column_kind::set && column.labels.size() == 64;
@@ -142,14 +157,21 @@ std::string row_query::after_sql(const std::vector<std::string>& after) const {
     std::string equal;
     for (std::size_t index = 0; index < key.size(); ++index) {
         const auto& column = table_.definition.columns[key[index]];
-        const auto name =
-            needs_shift_to_utc(column, zone_) ? value_sql(column, zone_) : order_sql(index);
+        const bool is_shifted = needs_shift_to_utc(column, zone_);
+        const auto name = is_shifted ? value_sql(column, zone_) : order_sql(index);
+        const auto bounds = is_shifted ? loose_bounds(column, after[index]) : time_bounds();
         out.append(index == 0 ? "" : " OR ")
             .append(equal)
+            .append(table_.is_descending[index] ? bounds.upper : bounds.lower)
             .append(name)
             .append(table_.is_descending[index] ? " < " : " > ")
             .append(after[index]);
-        equal.append(name).append(" = ").append(after[index]).append(" AND ");
+        equal.append(bounds.lower)
+            .append(bounds.upper)
+            .append(name)
+            .append(" = ")
+            .append(after[index])
+            .append(" AND ");
     }
     return out;
 }

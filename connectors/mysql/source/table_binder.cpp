@@ -25,12 +25,14 @@ bool may_stand_for(const column_definition& mapped, column_kind kind) {
     return kind == inet4 ? mapped.size == 4 : kind == vector && mapped.size == 0;
 }
 
-void add_declared_types(const declared_types& types, table_definition& into) {
-    for (auto& column : into.columns) {
-        const auto found = types.find(base::lower(column.name));
-        if (found == types.end() || !may_stand_for(column, found->second)) continue;
-        column = {.name = column.name, .kind = found->second, .is_nullable = column.is_nullable};
-    }
+// Nothing if no statement has declared a type that fits.
+std::optional<column_kind> declared_kind(const table_state* table,
+                                         const column_definition& mapped) {
+    if (table == nullptr || mapped.kind != column_kind::binary) return std::nullopt;
+    const auto found = table->ddl.types.find(base::lower(mapped.name));
+    if (found == table->ddl.types.end()) return std::nullopt;
+    const bool fits = found->second == mapped.kind || may_stand_for(mapped, found->second);
+    return fits ? std::optional(found->second) : std::nullopt;
 }
 
 // The definition may be from information_schema, which shows ? for a character beyond U+FFFF.
@@ -142,14 +144,19 @@ result<> table_binder::add_catalog_facts(const table_name& name, table_definitio
         if (now) known.columns.insert(at, columns.begin(), columns.end());
     }
     for (auto& column : into.columns) {
-        const auto same = std::ranges::find_if(
-            known.columns, [&](const auto& each) { return agrees(column, each); });
-        if (same == known.columns.end()) continue;
-        column.kind = same->kind;
-        column.size = same->size;
-        column.initial = same->initial;
+        const auto declared = declared_kind(state, column);
+        const auto same = std::ranges::find_if(known.columns, [&](const auto& each) {
+            return agrees(column, each) && each.kind == declared.value_or(each.kind);
+        });
+        if (same != known.columns.end()) {
+            column.kind = same->kind;
+            column.size = same->size;
+            column.initial = same->initial;
+        } else if (declared && *declared != column.kind) {
+            column.kind = *declared;
+            column.size = 0;
+        }
     }
-    if (state != nullptr) add_declared_types(state->ddl.types, into);
     return {};
 }
 

@@ -440,8 +440,8 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
     if (const auto* model = parsed.model ? task_.tables.find_known(*parsed.model) : nullptr;
         model != nullptr && task_.settings.has_column_rules())
         inherit_names(*model, *table);
-    follow_column_names(*table, parsed);
     follow_declared_types(*table, parsed);
+    follow_column_names(*table, parsed);
     // The table may now get rows that do not fit a shadow that was created earlier.
     table->shadow.safe_name.clear();
     // The next definition does not show a type that the key had in between.

@@ -208,7 +208,8 @@ declared_types declared_types_of(const table_state& table) {
     if (table.ddl.is_altered || !table.definition) return table.ddl.types;
     declared_types out;
     for (const auto& each : table.definition->columns) {
-        if (each.kind == uuid || each.kind == inet4 || each.kind == inet6)
+        const bool is_fixed_binary = each.kind == binary && each.size != 0;
+        if (is_fixed_binary || each.kind == uuid || each.kind == inet4 || each.kind == inet6)
             out[base::lower(each.name)] = each.kind;
     }
     return out;
@@ -226,9 +227,12 @@ void follow_declared_types(table_state& table, const statement& parsed) {
         if (const auto moved = types.extract(base::lower(former)))
             table.ddl.types[base::lower(name)] = moved.mapped();
     }
-    // ADD COLUMN IF NOT EXISTS may have had no effect.
-    if (parsed.is == verb::create || !parsed.may_exist)
-        table.ddl.types.insert(parsed.types.begin(), parsed.types.end());
+    for (const auto& [name, kind] : parsed.types) {
+        const bool may_have_no_effect = parsed.is == verb::alter && parsed.may_exist &&
+                                        base::contains_in_any_case(parsed.added_columns, name) &&
+                                        may_have_column(table, name);
+        if (!may_have_no_effect) table.ddl.types[name] = kind;
+    }
     table.ddl.types.merge(types);
 }
 

@@ -39,7 +39,7 @@ bool may_have_column(const table_state& table, const std::string& column);
 
 // Those of the table's statements, or else of its definition.
 declared_types declared_types_of(const table_state& table);
-// Call it for each CREATE or ALTER of the table.
+// Call it for each CREATE or ALTER of the table, before its columns' names are followed.
 void follow_declared_types(table_state& table, const statement& parsed);
 
 // Digests of what the options do to the table's rows, and to its keys.

@@ -108,6 +108,7 @@ TEST(mysql_statement, names_its_tables_in_any_spelling) {
     EXPECT_EQ(names_in("REPLACE INTO percona.sums SELECT * FROM t"), "percona.sums");
     EXPECT_EQ(names_in("update a x join b on f(x.i) = b.i, c set x.n = (select 1 from d)"),
               "db.a db.b db.c");
+    EXPECT_EQ(names_in("delete from a using (a join b using (i, j)), c"), "db.a db.a db.b db.c");
     EXPECT_EQ(names_in("ANALYZE FORMAT=JSON UPDATE history h SET n = 1"), "db.history");
     EXPECT_EQ(names_in("--\u00a0a\n--\x7f'\ntruncate d.t"), "d.t");
     EXPECT_EQ(names_in("truncate [a].[b c]", 1024), "a.b c");
@@ -200,9 +201,9 @@ TEST(mysql_statement, lists_the_types_that_a_table_map_hides) {
     using enum column_kind;
     EXPECT_EQ(parsed("create table t (`Id` uuid default uuid(), uuid binary(16), a inet4, b inet6)")
                   .types,
-              (declared_types{{"id", uuid}, {"a", inet4}, {"b", inet6}}));
+              (declared_types{{"id", uuid}, {"uuid", binary}, {"a", inet4}, {"b", inet6}}));
     EXPECT_EQ(parsed("alter table t change id uuid binary(16), change a b uuid after uuid").types,
-              (declared_types{{"b", uuid}}));
+              (declared_types{{"uuid", binary}, {"b", uuid}}));
 }
 
 TEST(mysql_statement, create_has_rows_only_with_a_query) {
