@@ -2,7 +2,7 @@
 longer shows them. Method: stop Weir, migrate, and compare the copy with the server."""
 import threading
 
-from mysql_pipeline import FAMILY, GATE, ITEMS, main, mysql_only, only_on
+from mysql_pipeline import FAMILY, GATE, ITEMS, SWAP, main, mysql_only, only_on
 from node import wait_for
 from sync_pair import SECONDS, scenario
 
@@ -133,6 +133,33 @@ def a_change_has_the_type_that_its_column_was_declared_with(shop):
     shop.after_backlog(";".join(backlog))
     for number, case in enumerate(cases):
         assert shop.events(f"t{number}", "c")[0]["after"]["u"] == case[3], case
+
+
+def insert_uuid(key):
+    return f"insert into items(id, u) values ({key}, uuid())"
+
+
+@scenario
+@only_on("mariadb")
+def a_swap_turns_bytes_into_uuids(shop):
+    shop.source("create table items(id int primary key, u binary(16))")
+    shop.after_backlog(f"""create table _items_gho like items; alter table _items_gho modify u uuid;
+        {SWAP}; {insert_uuid(1)}; alter table items add x int; {insert_uuid(2)}""")
+    shop.expect("select u::text from shop.items", *shop.source("select u from items"))
+    assert [len(each["after"]["u"]) for each in shop.events("items", "c")] == [36, 36]
+
+
+@scenario
+@only_on("mariadb")
+def a_read_corrects_the_type_of_an_unseen_swap(shop):
+    shop.source("""create table items(id int primary key, u binary(16));
+        create table _items_gho(id int primary key, u uuid)""")
+    shop.after_backlog(f"{SWAP}; {insert_uuid(1)}; alter table items add x int; {insert_uuid(2)}")
+    shop.until(lambda: len(shop.events("items", "r")) >= 2, "the table is read again")
+    for each in range(3, 9):
+        shop.source(insert_uuid(each))
+        shop.expect("select u::text from shop.items", *shop.source("select u from items"))
+    assert [len(each["after"]["u"]) for each in shop.events("items", "c")[2:]] == [36] * 6
 
 
 @scenario

@@ -317,7 +317,8 @@ bool read_table(const tree& partition, const tree& json, table_state& into) {
             .invalid_dates = texts_of(json["invalid_dates"]),
             .virtual_columns = texts_of(json["virtual_columns"]),
             .shadow = {.safe_name = std::string(json["safe_shadow"].string()),
-                       .columns = texts_of(json["shadow_columns"])},
+                       .columns = texts_of(json["shadow_columns"]),
+                       .types = types_in(json["shadow_types"])},
             .topic = topic_in(json),
             .ignored_repair_end = place_in(json["ignored_repair"]),
             .engine = std::string(json["engine"].string())};
@@ -393,6 +394,7 @@ std::string offset_of(const table_state& table) {
                              {"added_columns", tree::array_of(table.ddl.added_columns)},
                              {"expected_columns", tree::array_of(table.ddl.expected_columns)},
                              {"declared_types", json_of(table.ddl.types)},
+                             {"shadow_types", json_of(table.shadow.types)},
                              {"shadow_columns", tree::array_of(table.shadow.columns)},
                              {"unknown_columns", table.ddl.has_unknown_columns},
                              {"records", table.topic.has_records},

@@ -35,6 +35,12 @@ std::optional<column_kind> declared_kind(const table_state* table,
     return fits ? std::optional(found->second) : std::nullopt;
 }
 
+// A read has adopted another definition, which may show the types that the map does not.
+bool is_outdated(const bound_table& table) {
+    if (!table.relation || table.relation == table.state->relation) return false;
+    return table.state->relation && table.state->definition != table.layout->definition;
+}
+
 // The definition may be from information_schema, which shows ? for a character beyond U+FFFF.
 bool may_lack_characters(const table_definition& table) {
     return std::ranges::any_of(table.columns, [](const column_definition& column) {
@@ -60,7 +66,10 @@ std::vector<std::size_t> indexes_of(const table_definition& table,
 
 result<std::shared_ptr<bound_table>> table_binder::bind(std::string_view body) {
     key_ = body;
-    if (const auto found = tables_.find(key_); found != tables_.end()) return found->second;
+    if (const auto found = tables_.find(key_); found != tables_.end()) {
+        if (!is_outdated(*found->second)) return found->second;
+        tables_.erase(found);
+    }
     auto name = read_mapped_name(body);
     if (!name) return fail("the binlog has a damaged table map");
     auto out = std::make_shared<bound_table>();

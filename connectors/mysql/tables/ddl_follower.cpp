@@ -356,7 +356,10 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
     if (auto* shadowed = task_.tables.find_shadowed(name)) {
         const bool is_copy = !parsed.may_exist && (!parsed.model || model == shadowed);
         shadowed->shadow.safe_name = is_copy ? name.table : "";
-        if (!parsed.may_exist) shadowed->shadow.columns.clear();
+        if (!parsed.may_exist) {
+            shadowed->shadow.columns.clear();
+            shadowed->shadow.types = model != nullptr ? declared_types_of(*model) : parsed.types;
+        }
         task_.tables.note_change(*shadowed);
     }
     if (!task_.settings.captures(name)) {
@@ -372,8 +375,7 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
         events_.renew(table, read_kind::definition);
         table.ddl.is_created = true;
         table.engine = model != nullptr ? model->engine : parsed.engine;
-        if (model != nullptr) table.ddl.types = declared_types_of(*model);
-        follow_declared_types(table, parsed);
+        table.ddl.types = model != nullptr ? declared_types_of(*model) : parsed.types;
         // The server has not restarted since it began this file.
         if (task_.origin.file == task_.facts.end.file) std::erase(task_.stored.stale_tables, name);
         if (model == nullptr) note_kept_rules(table);
@@ -424,6 +426,7 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
         if (shadowed->shadow.columns.empty())
             shadowed->shadow.columns = followed_columns(*shadowed);
         expect_columns(shadowed->shadow.columns, parsed);
+        shadowed->shadow.types = types_after(shadowed->shadow.types, parsed, *shadowed);
         // These tools copy with INSERT IGNORE.
         auto lenient = parsed;
         lenient.is_strict = false;
@@ -440,7 +443,7 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
     if (const auto* model = parsed.model ? task_.tables.find_known(*parsed.model) : nullptr;
         model != nullptr && task_.settings.has_column_rules())
         inherit_names(*model, *table);
-    follow_declared_types(*table, parsed);
+    table->ddl.types = types_after(declared_types_of(*table), parsed, *table);
     follow_column_names(*table, parsed);
     // The table may now get rows that do not fit a shadow that was created earlier.
     table->shadow.safe_name.clear();
@@ -534,7 +537,7 @@ void ddl_follower::take_name(const table_name& name, const table_state& former) 
             inherit_names(former, table);
         }
         table.ddl.has_unknown_columns = true;
-        table.ddl.types.clear();
+        table.ddl.types = std::exchange(table.shadow.types, {});
         const bool may_lack_rows = may_differ(task_, std::exchange(table.engine, {}));
         const bool is_safe = std::exchange(table.shadow.safe_name, {}) == former.name.table;
         const auto effect =

@@ -215,25 +215,26 @@ declared_types declared_types_of(const table_state& table) {
     return out;
 }
 
-void follow_declared_types(table_state& table, const statement& parsed) {
-    auto types = declared_types_of(table);
+declared_types types_after(declared_types types, const statement& parsed,
+                           const table_state& table) {
     for (const auto* names : {&parsed.dropped_columns, &parsed.modified_columns}) {
         for (const auto& each : *names)
             types.erase(base::lower(each));
     }
     // One statement may swap two names.
-    table.ddl.types.clear();
+    declared_types out;
     for (const auto& [former, name] : parsed.renamed_columns) {
         if (const auto moved = types.extract(base::lower(former)))
-            table.ddl.types[base::lower(name)] = moved.mapped();
+            out[base::lower(name)] = moved.mapped();
     }
     for (const auto& [name, kind] : parsed.types) {
-        const bool may_have_no_effect = parsed.is == verb::alter && parsed.may_exist &&
+        const bool may_have_no_effect = parsed.may_exist &&
                                         base::contains_in_any_case(parsed.added_columns, name) &&
                                         may_have_column(table, name);
-        if (!may_have_no_effect) table.ddl.types[name] = kind;
+        if (!may_have_no_effect) out[name] = kind;
     }
-    table.ddl.types.merge(types);
+    out.merge(types);
+    return out;
 }
 
 std::pair<std::string, std::string> option_digests(const cdc::relation& table,

@@ -39,8 +39,9 @@ bool may_have_column(const table_state& table, const std::string& column);
 
 // Those of the table's statements, or else of its definition.
 declared_types declared_types_of(const table_state& table);
-// Call it for each CREATE or ALTER of the table, before its columns' names are followed.
-void follow_declared_types(table_state& table, const statement& parsed);
+// Applies an ALTER of the table, or of its shadow. Call it before the table's column names
+// are followed.
+declared_types types_after(declared_types types, const statement& parsed, const table_state& table);
 
 // Digests of what the options do to the table's rows, and to its keys.
 std::pair<std::string, std::string> option_digests(const cdc::relation& table,

@@ -102,6 +102,7 @@ struct topic_state {
 struct shadow_state {
     std::string safe_name = {};             // empty unless it is known to keep all rows
     std::vector<std::string> columns = {};  // expected of it after its ALTER
+    declared_types types = {};
 };
 
 struct table_state {
@@ -149,7 +150,7 @@ struct table_state {
     // The table may have had DDL that the source has not seen.
     void note_unknown_change() {
         ddl.is_altered = ddl.has_unknown_columns = true;
-        ddl.types.clear();
+        ddl.types = shadow.types = {};
         constraints.reset();
         shadow.safe_name.clear();
     }
