@@ -200,6 +200,15 @@ def a_database_may_be_named_like_a_system_database(shop):
 
 
 @scenario
+def a_database_may_be_named_like_a_system_schema_of_postgres(shop):
+    shop.use_own_server().sql("""create database pg_temp_1;
+        create table pg_temp_1.t(id int primary key); insert into pg_temp_1.t values (1)""")
+    shop.capture = {"tables": ["pg_temp_1.*"], "topic": "shop.shop.{table}"}
+    shop.run()
+    shop.await_events("t", 1)
+
+
+@scenario
 def a_parent_that_the_binlog_lacks_is_a_problem(shop):
     shop.use_own_server("--binlog-do-db=shop")
     shop.source("""create database crm; create table crm.people(id int primary key);

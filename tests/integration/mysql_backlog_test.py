@@ -151,6 +151,16 @@ def a_swap_turns_bytes_into_uuids(shop):
 
 @scenario
 @only_on("mariadb")
+def an_abandoned_shadow_does_not_pass_its_types_on(shop):
+    shop.source("create table items(id int primary key, u binary(16))")
+    shop.after_backlog(f"""create table _items_gho like items; create table _items_new like items;
+        alter table _items_new modify u uuid; drop table _items_new; {SWAP};
+        insert into items values (1, 'a')""")
+    assert shop.events("items", "c")[0]["after"]["u"].startswith("\\x61")
+
+
+@scenario
+@only_on("mariadb")
 def a_read_corrects_the_type_of_an_unseen_swap(shop):
     shop.source("""create table items(id int primary key, u binary(16));
         create table _items_gho(id int primary key, u uuid)""")

@@ -46,6 +46,16 @@ def a_versioned_parent_cascades_too(shop):
 
 
 @scenario
+@only_on("mariadb")
+def a_versioned_parent_cascades_with_a_partial_image_too(shop):
+    shop.source(FAMILY.replace("primary key);", "primary key) with system versioning;", 1)
+                .replace("on update set null", ""))
+    shop.capture = {"tables": ["shop.*", "!shop.parents"], "on_cascade": "reread"}
+    shop.start_copy("children")
+    shop.apply("children", "set binlog_row_image = minimal; delete from parents where id = 1")
+
+
+@scenario
 @only_on("9")
 def a_cascade_counts_if_the_server_logs_them_only_now(shop):
     server = shop.use_own_server("--innodb-native-foreign-keys=ON")

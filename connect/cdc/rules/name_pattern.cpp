@@ -145,7 +145,10 @@ bool table_filter::entry::matches(std::string_view schema, std::string_view tabl
 }
 
 bool table_filter::captures(std::string_view schema, std::string_view table) const {
-    if (is_system_schema(schema)) return false;
+    return !is_system_schema(schema) && selects(schema, table);
+}
+
+bool table_filter::selects(std::string_view schema, std::string_view table) const {
     // Whether there are includes, and whether one of them matches: of schemas, of tables.
     std::array<bool, 2> asked = {};
     std::array<bool, 2> found = {};

@@ -51,6 +51,8 @@ class table_filter {
     };
     void add(entry each) { entries_.push_back(std::move(each)); }
     bool captures(std::string_view schema, std::string_view table) const;
+    // The same without the exception for Postgres's system schemas.
+    bool selects(std::string_view schema, std::string_view table) const;
     // Whether all tables that there may ever be are captured.
     bool captures_all() const { return entries_.empty(); }
     const std::vector<entry>& entries() const { return entries_; }

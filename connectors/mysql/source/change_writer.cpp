@@ -26,6 +26,13 @@ bool ends_row_version(const table_definition& table, const row_cursor& rows) {
     return false;
 }
 
+bool may_be_versioned(const bound_table& table) {
+    if (table.is_captured) return false;
+    return !table.layout ||
+           std::ranges::count(table.layout->definition.columns, column_kind::timestamp,
+                              &column_definition::kind) > 0;
+}
+
 bool has_changed(const row_cursor& rows, std::size_t column) {
     const auto& before = rows.before()[column];
     const auto& after = rows.after()[column];
@@ -268,7 +275,10 @@ result<> change_writer::take_event(const cdc::logged_message& logged) {
     const bool is_readable = table_->layout && event_.has_all_columns;
     if (table_->is_parent && event_.may_omit_cascades) {
         const auto& graph = with_.cascades.graph();
-        if (event_.op == cdc::operation::remove)
+        // MariaDB logs the delete of a system-versioned row as an update.
+        const bool may_be_delete = event_.op == cdc::operation::update && !is_readable &&
+                                   task.facts.is_mariadb && may_be_versioned(*table_);
+        if (event_.op == cdc::operation::remove || may_be_delete)
             with_.cascades.act(graph.after_delete(table_->name), table_->name);
         if (event_.op == cdc::operation::update && !is_readable)
             with_.cascades.act(graph.after_update(table_->name, nullptr), table_->name);

@@ -242,7 +242,7 @@ std::string snapshot_settings::filter_digest(const table_name& name) const {
 }
 
 bool source_settings::captures(const table_name& name) const {
-    if (is_system_database(name.database) || !tables.captures(name.database, name.table))
+    if (is_system_database(name.database) || !tables.selects(name.database, name.table))
         return false;
     return !is_helper_table(name.table) ||
            std::ranges::any_of(tables.entries(), [&](const auto& each) {

@@ -20,7 +20,7 @@ struct snapshot_settings {
     std::vector<std::pair<std::string, std::string>> filters;  // "database.table" and SQL
 
     bool reads(const table_name& name) const {
-        return mode != snapshot_mode::never && only.captures(name.database, name.table);
+        return mode != snapshot_mode::never && only.selects(name.database, name.table);
     }
     // Empty: all rows.
     std::string filter_of(const table_name& name) const;

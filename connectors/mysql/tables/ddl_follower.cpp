@@ -356,10 +356,11 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
     if (auto* shadowed = task_.tables.find_shadowed(name)) {
         const bool is_copy = !parsed.may_exist && (!parsed.model || model == shadowed);
         shadowed->shadow.safe_name = is_copy ? name.table : "";
-        if (!parsed.may_exist) {
-            shadowed->shadow.columns.clear();
-            shadowed->shadow.types = model != nullptr ? declared_types_of(*model) : parsed.types;
-        }
+        if (!parsed.may_exist) shadowed->shadow.columns.clear();
+        auto types = model != nullptr ? declared_types_of(*model) : parsed.types;
+        // IF NOT EXISTS may have had no effect.
+        if (parsed.may_exist) types.clear();
+        shadowed->shadow.set_types(name.table, std::move(types));
         task_.tables.note_change(*shadowed);
     }
     if (!task_.settings.captures(name)) {
@@ -426,7 +427,8 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
         if (shadowed->shadow.columns.empty())
             shadowed->shadow.columns = followed_columns(*shadowed);
         expect_columns(shadowed->shadow.columns, parsed);
-        shadowed->shadow.types = types_after(shadowed->shadow.types, parsed, *shadowed);
+        auto types = types_after(shadowed->shadow.take_types(name.table), parsed, *shadowed);
+        shadowed->shadow.set_types(name.table, std::move(types));
         // These tools copy with INSERT IGNORE.
         auto lenient = parsed;
         lenient.is_strict = false;
@@ -464,6 +466,7 @@ void ddl_follower::rename(const statement& parsed) {
         // The stream has not followed the DDL of a shadow table under another name.
         if (auto* shadowed = task_.tables.find_shadowed(name)) {
             shadowed->shadow.safe_name.clear();
+            if (shadowed->shadow.typed_name == name.table) shadowed->shadow.types.clear();
             task_.tables.note_change(*shadowed);
         }
         auto earlier = moved.extract(former);
@@ -537,7 +540,7 @@ void ddl_follower::take_name(const table_name& name, const table_state& former) 
             inherit_names(former, table);
         }
         table.ddl.has_unknown_columns = true;
-        table.ddl.types = std::exchange(table.shadow.types, {});
+        table.ddl.types = table.shadow.take_types(former.name.table);
         const bool may_lack_rows = may_differ(task_, std::exchange(table.engine, {}));
         const bool is_safe = std::exchange(table.shadow.safe_name, {}) == former.name.table;
         const auto effect =

@@ -3,6 +3,7 @@
 
 #include <map>
 #include <memory>
+#include <utility>
 
 #include "connectors/mysql/binlog/constraints.hpp"
 #include "connectors/mysql/binlog/statement.hpp"
@@ -102,7 +103,17 @@ struct topic_state {
 struct shadow_state {
     std::string safe_name = {};             // empty unless it is known to keep all rows
     std::vector<std::string> columns = {};  // expected of it after its ALTER
+    std::string typed_name = {};  // several such tables may exist, and `types` are of this one
     declared_types types = {};
+
+    declared_types take_types(const std::string& name) {
+        auto out = std::exchange(types, {});
+        return name == typed_name ? out : declared_types();
+    }
+    void set_types(const std::string& name, declared_types next) {
+        typed_name = name;
+        types = std::move(next);
+    }
 };
 
 struct table_state {
