@@ -14,5 +14,6 @@ weir_plugin_library(weir_crc crc32c.cpp LINK isal)
 weir_library(weir_base
   COLD ensure.cpp uuid.cpp format_version.cpp log.cpp log_hiding.cpp memory.cpp metrics.cpp
   log_levels.cpp refusal_log.cpp
-  LINK weir_bounded_file weir_crc weir_json weir_text weir_time fmt::fmt spdlog prometheus-cpp::core)
+  LINK weir_bounded_file weir_crc weir_json weir_text weir_time fmt::fmt spdlog
+  prometheus-cpp::core)
 add_subdirectory(http)

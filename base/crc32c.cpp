@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "base/crc32.hpp"
+#include "base/compress/crc32.hpp"
 
 namespace weir::base {
 

@@ -1,6 +1,6 @@
 // The MySQL source's parsers: binlog events after a valid beginning, with their checksums repaired;
 // binary JSON and its changes; statements, column types, GTID sets, DSNs and positions.
-#include "base/crc32.hpp"
+#include "base/compress/crc32.hpp"
 #include "base/text/utf8.hpp"
 #include "connect/sdk/outcome.hpp"
 #include "connectors/mysql/binlog/constraints.hpp"

@@ -116,7 +116,8 @@ class condition_writer {
         if (next_is('(') && lists(syntax_.functions, word)) {
             // With a blank before the parenthesis, MySQL takes NOW for a stored function.
             rest_ = base::trim(rest_);
-            return std::string(syntax_.function_prefix) + word + take_symbol().value_or("");
+            const auto parenthesis = take_symbol().value_or("");
+            return std::string(syntax_.function_prefix) + word + parenthesis;
         }
         return column_named(word);
     }

@@ -2,7 +2,7 @@
 
 #include <bit>
 
-#include "base/crc32.hpp"
+#include "base/compress/crc32.hpp"
 #include "connect/files/table/column_batch.hpp"
 
 namespace weir::connectors::iceberg {

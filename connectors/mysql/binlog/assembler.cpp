@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/crc32.hpp"
+#include "base/compress/crc32.hpp"
 #include "base/text/utf8.hpp"
 #include "connectors/mysql/binlog/compression.hpp"
 #include "connectors/mysql/binlog/rows.hpp"

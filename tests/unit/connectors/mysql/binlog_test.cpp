@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "base/crc32.hpp"
+#include "base/compress/crc32.hpp"
 #include "connectors/mysql/binlog/constraints.hpp"
 #include "tests/unit/connectors/mysql/binlog_rig.hpp"
 

@@ -1,4 +1,4 @@
-// CRC-32 as in gzip. It is defined in crc32c.cpp, the gateway to ISA-L.
+// CRC-32 as in gzip. It is defined in base/crc32c.cpp, the gateway to ISA-L; link weir_crc.
 #pragma once
 
 #include <cstdint>
