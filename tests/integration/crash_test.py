@@ -14,6 +14,7 @@ from tier import by_tier
 
 CYCLES = int(sys.argv[1]) if len(sys.argv) > 1 else by_tier(10, 50)
 PARTITIONS = 3
+QUEUED_MAX = 50_000
 
 
 def read_everything(node):
@@ -64,7 +65,9 @@ def main():
             before = len(acknowledged)
             end = time.monotonic() + 0.05 + chance.random() * 0.3
             while time.monotonic() < end or len(acknowledged) == before:
-                for _ in range(chance.randrange(1, 200)):
+                assert time.monotonic() < end + 60, "no record is acknowledged"
+                # librdkafka may reconnect only after seconds, and its queue has a limit.
+                for _ in range(chance.randrange(1, 200) if len(producer) < QUEUED_MAX else 0):
                     producer.produce("log", value=b"%d" % number, partition=number % PARTITIONS,
                                      on_delivery=delivered)
                     number += 1

@@ -44,7 +44,7 @@ class Load:
 
     def produce(self):
         while not self.ending.wait(0.002):
-            for _ in range(5):
+            for _ in range(5 if len(self.producer) < 50_000 else 0):
                 self.producer.produce("numbers", f'{{"n":{self.count}}}', str(self.count % KEYS))
                 self.count += 1
             self.producer.poll(0)
