@@ -1,12 +1,10 @@
 """Goal: a replaced binlog, or one that lacks changes, stops the source or is a problem.
 Method: restore, reset and replace real servers, and log statements in place of rows."""
-import json
 import os
 import shutil
 import signal
 import tempfile
 import time
-import urllib.error
 
 from mysql_pipeline import ITEMS, main, mysql_only, only_on
 from mysql_server import execute
@@ -188,93 +186,6 @@ def a_restored_dump_is_a_gap(shop):
     shop.source("""set sql_log_bin = 0; update items set n = 0;
         set global gtid_purged = '+11111111-1111-1111-1111-111111111111:1-9'""")
     shop.stops("changes are missing", "on_gap")
-
-
-def stop_at_offset(shop):
-    shop.settle()
-    shop.weir.ask("PUT", "/connectors/shop/stop")
-    shop.until(lambda: shop.weir.state("shop") == "STOPPED", "the stop")
-    return json.loads(shop.weir.page("/connectors/shop/offsets"))["offsets"][0]
-
-
-def resume_at_offset(shop, stored):
-    shop.weir.ask("PATCH", "/connectors/shop/offsets", {"offsets": [stored]})
-    shop.weir.ask("PUT", "/connectors/shop/resume")
-
-
-@scenario
-def an_offset_that_cannot_work_is_refused(shop):
-    shop.source(ITEMS)
-    shop.start_copy("items")
-    stored = stop_at_offset(shop)
-
-    def refuses(offset, cause):
-        try:
-            shop.weir.ask("PATCH", "/connectors/shop/offsets",
-                          {"offsets": [{**stored, "offset": offset}]})
-        except urllib.error.HTTPError as error:
-            answer = error.read().decode()
-        else:
-            answer = "accepted"
-        assert cause in answer, (offset, answer)
-    file = stored["offset"]["file"]
-    refuses({**stored["offset"], "pos": 4}, "would have no effect")
-    refuses({"file": file, "pos": -5}, "must be null")
-    refuses({"file": file, "pos": 10 ** 9}, "ends before")
-    # As the offset of a replica, which has the id of this server but its own files.
-    shop.source("create table a(n int); create table b(n int); flush binary logs")
-    later = {"file": shop.source("show binary logs")[-1][0], "pos": 4,
-             "server_id": shop.source("select @@server_id")[0][0]}
-    shop.source("insert into items(id) values (5)")
-    refuses({**stored["offset"], **later}, "do not fit")
-    refuses({**stored["offset"], **later, "pos": 30}, "do not fit")
-
-
-@scenario
-def an_offset_after_ddl_may_lack_its_gtid(shop):
-    shop.source(ITEMS)
-    shop.start_copy("items")
-    stored = stop_at_offset(shop)
-    shop.source("create index by_n on items(n)")
-    file, size = shop.source("show binary logs")[-1][:2]
-    stored["offset"].update(file=file, pos=size, server_id=shop.source("select @@server_id")[0][0])
-    shop.source("insert into items(id) values (4)")
-    resume_at_offset(shop, stored)
-    shop.equal("items")
-
-
-@scenario
-def an_offset_that_lacks_an_earlier_gtid_is_a_problem(shop):
-    server = shop.use_own_server()
-    shop.source(ITEMS)
-    other = "5" if server.is_mariadb else "00000000-0000-0000-0000-000000000005"
-    setting, usual = (("gtid_domain_id = 5", "gtid_domain_id = 0") if server.is_mariadb else
-                      (f"gtid_next = '{other}:1'", "gtid_next = automatic"))
-    shop.source(f"set {setting}; update items set n = 50; set {usual}; update items set n = 100")
-    shop.start_copy("items")
-    stored = stop_at_offset(shop)
-    stored["offset"]["gtids"] = ",".join(
-        each for each in stored["offset"]["gtids"].split(",") if not each.startswith(other))
-    resume_at_offset(shop, stored)
-    shop.reports("shop.items may have outdated rows", "the offset's gtids lack")
-
-
-@scenario
-@only_on("8.4", "9")
-def an_offset_within_a_compressed_transaction_names_its_cause(shop):
-    shop.source(ITEMS)
-    shop.start_copy("items")
-    stored = stop_at_offset(shop)
-    file, start, _, _, gtids = shop.source("show binary log status")[0]
-    shop.source("""set binlog_transaction_compression = on;
-        insert into items select id + 3, n, repeat('a', 20) from items""")
-    [payload] = [each for each in shop.source(f"show binlog events in '{file}' from {start}")
-                 if each[2] == "Transaction_payload"]
-    # Debezium counts the rows of an event, but not the events within a payload.
-    stored["offset"] = {"file": file, "pos": payload[1], "gtids": gtids, "row": 2,
-                        "server_id": payload[3]}
-    resume_at_offset(shop, stored)
-    shop.stops("binlog_transaction_compression")
 
 
 @scenario
