@@ -317,11 +317,15 @@ result<> assembler::add_rows(std::string_view bytes, const event& next) {
     if (!rows) return damaged(next);
     const auto table = maps_.find_for_rows(rows->table_id, rows->ends_statement);
     // An event without rows may end a statement.
-    if (!table && !rows->rows.empty())
-        current_.facts.missing.insert(
-            {std::nullopt,
-             "has rows without a table map, as MySQL logs them if LOCK TABLES names tables with "
-             "and without transactions while autocommit is off"});
+    if (!table && rows->rows.empty()) return rows->ends_statement ? result<>() : damaged(next);
+    if (!table) {
+        std::string reason = "has rows without a table map";
+        if (!start_.is_mariadb)
+            reason +=
+                ", as MySQL logs them if LOCK TABLES names tables with and without transactions "
+                "while autocommit is off";
+        current_.facts.missing.insert({std::nullopt, std::move(reason)});
+    }
     if (!table || !table->is_wanted) return {};
     if (!table->obstacle.empty())
         current_.facts.missing.insert({table->name, table->obstacle});

@@ -46,6 +46,7 @@ result<server_facts> read_variables(session& server) {
         if (const auto at = name.find("slave"); at != name.npos) name.replace(at, 5, "replica");
         out.variables[name] = row[1];
     }
+    out.server_id = base::parse_number<std::uint32_t>(out.variable("server_id")).value_or(0);
     out.fingerprint = base::java_hash(
         out.identity().append(out.variable("hostname")).append(out.variable("port")));
     return out;

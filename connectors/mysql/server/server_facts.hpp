@@ -28,6 +28,7 @@ struct server_facts {
     std::string included_databases = {};        // binlog_do_db
     std::string ignored_databases = {};
     replica_state replica = {};
+    std::uint32_t server_id = 0;
     std::int32_t fingerprint = 0;  // also differs between MariaDB servers with one server_id
 
     // Empty if the server lacks it.
@@ -53,6 +54,8 @@ struct server_facts {
     }
     bool flushes_lazily() const { return variable("innodb_flush_log_at_trx_commit") == "0"; }
     bool is_galera() const { return variable("wsrep_on") == "ON"; }
+    // Whether a transaction with this server id was made here. Galera nodes may share an id.
+    bool is_origin_of(std::uint32_t id) const { return id == server_id && !is_galera(); }
     bool has_transactions_of(const server_facts& other) const {
         return is_mariadb ? history.contains(other.history) : end.gtids.contains(other.end.gtids);
     }

@@ -4,7 +4,6 @@
 
 #include "base/text/ascii.hpp"
 #include "base/text/lists.hpp"
-#include "base/text/numbers.hpp"
 #include "connect/cdc/requests/signal.hpp"
 #include "connectors/mysql/server/catalog.hpp"
 #include "connectors/mysql/source/findings.hpp"
@@ -42,11 +41,7 @@ bool has_changed(const row_cursor& rows, std::size_t column) {
 }  // namespace
 
 change_writer::change_writer(const tools& with)
-    : with_(with), ddl_(with.task, with.events), locks_(with.task) {
-    const auto& facts = with.task.facts;
-    if (!facts.is_galera())
-        local_server_id_ = base::parse_number<std::uint32_t>(facts.variable("server_id"));
-}
+    : with_(with), ddl_(with.task, with.events), locks_(with.task) {}
 
 result<> change_writer::write() {
     auto& task = with_.task;
@@ -320,7 +315,7 @@ result<> change_writer::adopt(bound_table& table) {
 result<> change_writer::check_virtual_columns(bound_table& table, std::uint32_t server_id) {
     auto& task = with_.task;
     if (!table.is_captured || table.has_checked_virtual_columns || !task.facts.is_mariadb ||
-        server_id == local_server_id_)
+        task.facts.is_origin_of(server_id))
         return {};
     const auto generated = list_generated_columns(*task.server, table.name);
     if (!generated) return pass(generated);

@@ -56,7 +56,6 @@ class change_writer {
     tools with_;
     ddl_follower ddl_;
     lock_watch locks_;
-    std::optional<std::uint32_t> local_server_id_;  // none on Galera, whose nodes may share one
     bool is_open_ = false;
     bool has_records_ = false;
     cdc::transaction_context context_;

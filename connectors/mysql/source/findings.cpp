@@ -463,8 +463,7 @@ std::vector<finding> setting_findings(const server_facts& facts, const source_se
     if (retention != 0 && retention < day_seconds)
         check.require(warning, "binlog_expire_logs_seconds", "604800",
                       "a source that stops for that many seconds loses changes");
-    if (settings.server_id != 0 &&
-        facts.variable("server_id") == std::to_string(settings.server_id))
+    if (settings.server_id != 0 && facts.server_id == settings.server_id)
         check.found.push_back({stops_source,
                                "database.server.id is the server's own id; choose another",
                                "database.server.id"});

@@ -20,7 +20,7 @@ result<> lock_watch::check(const transaction& committed) {
 
 result<bool> lock_watch::may_have_locked(const transaction& committed) {
     auto& server = *task_.server;
-    if (std::to_string(committed.server_id) != task_.facts.variable("server_id")) return true;
+    if (!task_.facts.is_origin_of(committed.server_id)) return true;
     if (!started_s_) {
         const auto started = read_start_time(server);
         if (!started) return pass(started);

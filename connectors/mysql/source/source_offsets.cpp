@@ -87,8 +87,7 @@ sdk::outcome move_position(const sdk::host& host, const source_settings& setting
     // Debezium's set is not always whole, but its file and offset are exact on the same server.
     const bool has_file = facts->has_file(stored.reached->file);
     const bool is_same_server =
-        std::to_string(count_of(offset["server_id"])) == facts->variable("server_id") ||
-        (facts->is_mariadb && stored.takeover);
+        count_of(offset["server_id"]) == facts->server_id || (facts->is_mariadb && stored.takeover);
     stored.by_gtid = !gtids->empty() && facts->has_gtids() && !(has_file && is_same_server);
     if (stored.by_gtid && former && former->gtids.text() == gtids->text() &&
         former->place() != stored.reached->place())

@@ -229,8 +229,7 @@ result<> stream_run::watch_server() {
 // The transactions of a successor must come from the successor itself. Otherwise they would hide
 // those that it had before its promotion.
 result<> stream_run::check_origin() {
-    const auto origin = std::to_string(stream_.committed()->server_id);
-    if (origin != task_.facts.variable("server_id")) {
+    if (stream_.committed()->server_id != task_.facts.server_id) {
         if (auto checked = check_host(task_.settings.login, *task_.server, task_.facts); !checked)
             return checked;
     }

@@ -86,6 +86,31 @@ TEST_P(recorded, binlog_stops_at_a_damaged_or_unknown_event) {
     EXPECT_EQ(failure_with(99, '\x80', true), "");
 }
 
+TEST_P(recorded, binlog_never_skips_a_row_event_without_its_table_map) {
+    const auto outcome = [&](bool has_rows, bool ends_statement) -> std::string {
+        binlog_rig rig(is_mariadb(), {.is_mariadb = is_mariadb()});
+        for (auto bytes : events_) {
+            bytes.resize(bytes.size() - 4);
+            const auto next = *read_event(bytes);
+            if (next.type == event_type::table_map) continue;
+            if (const auto rows = read_rows_event(next)) {
+                bytes.resize(bytes.size() - (has_rows ? 0 : rows->rows.size()));
+                bytes[event_header_size + table_id_size] = ends_statement ? 1 : 0;
+                std::string size;
+                append_little(size, bytes.size() + 4, 4);
+                bytes.replace(9, size.size(), size);
+            }
+            append_little(bytes, base::crc32(bytes), 4);
+            if (const auto added = rig.add(bytes); !added) return added.error().text;
+        }
+        return base::join(rig.lines, "\n");
+    };
+    EXPECT_THAT(outcome(true, true), HasSubstr("without a table map"));
+    EXPECT_EQ(outcome(true, true).contains("LOCK TABLES"), !is_mariadb());
+    EXPECT_THAT(outcome(false, false), HasSubstr("damaged event"));
+    EXPECT_THAT(outcome(false, true), testing::EndsWith("binlog_format than ROW\nend"));
+}
+
 INSTANTIATE_TEST_SUITE_P(mysql, recorded, testing::Values("8.4", "mariadb"));
 
 statement parsed(std::string_view text, std::uint64_t sql_mode = 0) {
