@@ -2,20 +2,12 @@
 up. Method: write to a second host of `dsn`, or move a proxy to another server."""
 import json
 
-from cut_proxy import CutProxy
+from mysql_pair import create_pair, start_behind_proxy
 from mysql_pipeline import FAMILY, GATE, ITEMS, main, numbers, only_on
 from mysql_server import execute, galera_pair
 from pipeline_process import weir
 from postgres_capture import component
 from sync_pair import EVOLVING, full_scenario, scenario
-
-
-def create_pair(shop):
-    primary, replica = shop.use_own_server(), shop.add_server()
-    replica.follow(primary)
-    shop.source(ITEMS + ("grant slave monitor on *.* to weir" if primary.is_mariadb else ""))
-    replica.catch_up(primary)
-    return primary, replica
 
 
 def use_galera(shop):
@@ -24,15 +16,6 @@ def use_galera(shop):
     shop.use(first)
     shop.source.create()
     return first, second
-
-
-def start_behind_proxy(shop):
-    port = shop.server.port
-    proxy = CutProxy(port)
-    shop.cleanup.callback(proxy.close)
-    shop.capture = {"dsn": shop.server.dsn().replace(f":{port}/", f":{proxy.port}/")}
-    shop.start_copy("items")
-    return proxy
 
 
 def refuses_cutover(shop, cause):

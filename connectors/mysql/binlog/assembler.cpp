@@ -169,7 +169,8 @@ result<> assembler::add_gtid_list(const event& next) {
     const auto list = read_gtid_list(next);
     if (!list) return damaged(next);
     for (const auto& each : *list) {
-        if (each.is_set() && !start_.history.contains(each)) missed_ = each;
+        if (!start_.is_same_server && each.is_set() && !start_.history.contains(each))
+            missed_ = each;
         start_.history.add(each);
     }
     return {};

@@ -116,7 +116,7 @@ class assembler {
     // The XIDs of the last XA COMMITs, which the server may still be applying.
     const std::deque<std::string>& recent_xa_commits() const { return xa_commits_; }
     const gtid_history& history() const { return start_.history; }
-    // A transaction that precedes the stream on this server, but is not in the history. Each is
+    // A transaction that precedes the stream on a new server, but is not in the history. Each is
     // returned once.
     std::optional<gtid> take_missed() { return std::exchange(missed_, std::nullopt); }
     // Adds transactions that are known to precede the cursor.

@@ -66,17 +66,7 @@ result<std::string> conflict_of(const rival& other, session& current) {
            address + " lacks; make all hosts but the primary read-only";
 }
 
-std::unexpected<error> has_moved(const std::string& address) {
-    return fail(address + " leads to another server now", error_kind::temporary);
-}
-
 }  // namespace
-
-result<> check_host(const connection_settings& login, const session& current,
-                    const server_facts& known) {
-    const auto other = find_rival(login, current.address(), known);
-    return other && other->facts ? has_moved(other->address) : result<>();
-}
 
 result<> refuse_rivals(const connection_settings& login, session& current) {
     const auto known = read_server_facts(current);
@@ -100,7 +90,7 @@ result<std::string> rival_watch::check(const connection_settings& login, session
         if (each.facts && each.facts->fingerprint == known.fingerprint) continue;
         if (each.facts && each.address == current.address().text()) {
             rivals_.clear();
-            return has_moved(current.address().text());
+            return fail(each.address + " leads to another server now", error_kind::temporary);
         }
         auto conflict = conflict_of(each, current);
         if (!conflict) return conflict;

@@ -14,9 +14,6 @@ struct rival {
     result<server_facts> facts;
 };
 
-// Fails if the host of `current` leads to another writable server than `known` now. Blocks.
-result<> check_host(const connection_settings& login, const session& current,
-                    const server_facts& known);
 // Fails if a rival may have transactions that `current` lacks. Blocks.
 result<> refuse_rivals(const connection_settings& login, session& current);
 

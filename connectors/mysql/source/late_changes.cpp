@@ -1,6 +1,7 @@
 #include "connectors/mysql/source/late_changes.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 #include "connectors/mysql/binlog/table_map.hpp"
 #include "connectors/mysql/server/binlog_feed.hpp"
@@ -19,11 +20,12 @@ bool keeps_rows(const statement& parsed) {
 
 class order_scan {
   public:
-    order_scan(task_state& task, cdc::transaction_log& log)
-        : task_(task), log_(log), delivered_(task.stored.reached->gtids) {}
+    order_scan(task_state& task, cdc::transaction_log& log, const gtid_set& delivered)
+        : task_(task), log_(log), delivered_(delivered) {}
 
-    result<> run() {
-        const auto first = find_first_undelivered();
+    // With a history, it also reports the transactions that MariaDB skips.
+    result<> run(const gtid_history* history) {
+        const auto first = find_first_undelivered(history);
         if (!first) return pass(first);
         if (!*first) return {};
         for (const auto& [name, table] : task_.tables.all()) {
@@ -46,7 +48,7 @@ class order_scan {
         return server;
     }
 
-    assembler make_stream() {
+    assembler make_stream(const gtid_history* history = nullptr) {
         const auto note_table =
             [this](std::string_view body) -> result<std::shared_ptr<const table_interest>> {
             const auto name = read_mapped_name(body);
@@ -56,13 +58,17 @@ class order_scan {
         const auto to_utf8 = [this](std::string text, std::uint32_t collation) {
             return task_.charsets.to_utf8(*task_.server, std::move(text), collation);
         };
-        return {{.is_mariadb = task_.facts.is_mariadb}, log_, {note_table, to_utf8}};
+        return {{.is_same_server = history == nullptr,
+                 .history = history == nullptr ? gtid_history() : *history,
+                 .is_mariadb = task_.facts.is_mariadb},
+                log_,
+                {note_table, to_utf8}};
     }
 
-    result<std::optional<binlog_point>> find_first_undelivered() {
+    result<std::optional<binlog_point>> find_first_undelivered(const gtid_history* history) {
         const auto server = request({delivered_}, true);
         if (!server) return pass(server);
-        auto stream = make_stream();
+        auto stream = make_stream(history);
         while (true) {
             const auto bytes = (*server)->next_event();
             if (!bytes) return pass(bytes);
@@ -70,6 +76,7 @@ class order_scan {
             if (!next) return std::nullopt;
             if (begins_transaction(next->type)) return place_of(*next, stream.cursor().file);
             if (auto added = stream.add(*bytes); !added) return pass(added);
+            report_missed(task_, stream);
         }
     }
 
@@ -177,14 +184,45 @@ class order_scan {
     std::optional<gtid> reordered_ddl_;  // a delivered one has followed, and either has DDL
 };
 
+// The stream meets a gap or a damaged event too, and reports it. A handover may be purged.
+bool can_retry(const result<>& scanned) {
+    return !scanned && scanned.error().kind == error_kind::temporary &&
+           scanned.error().code != server_code::binlog_unreadable;
+}
+
 }  // namespace
 
 result<> report_late_changes(task_state& task, cdc::transaction_log& log) {
-    const auto done = order_scan(task, log).run();
-    // The stream meets a gap or a damaged event too, and reports it.
-    const bool can_retry = !done && done.error().kind == error_kind::temporary &&
-                           done.error().code != server_code::binlog_unreadable;
-    return can_retry ? done : result<>();
+    auto& stored = task.stored;
+    const auto is_to_here = [&](const handover& each) {
+        return each.server_id == task.facts.server_id;
+    };
+    for (const auto& each : stored.handovers | std::views::filter(is_to_here)) {
+        if (auto done = order_scan(task, log, each.gtids).run(&each.history); can_retry(done))
+            return done;
+    }
+    std::erase_if(stored.handovers, is_to_here);
+    const auto done = order_scan(task, log, stored.reached->gtids).run(nullptr);
+    return can_retry(done) ? done : result<>();
+}
+
+void report_missed(task_state& task, assembler& stream) {
+    const auto missed = stream.take_missed();
+    if (!missed) return;
+    task.note_doubt(
+        "the topics may lack changes, because " + task.server->address().text() +
+        " had transactions before the failover that the former server lacked, such as " +
+        missed->text() + "; `weir verify` shows whether they do");
+}
+
+void note_handover(task_state& task, const assembler& stream) {
+    constexpr std::size_t handovers_max = 4;
+    auto& stored = task.stored;
+    const auto id = stream.committed()->server_id;
+    if (std::exchange(stored.last_server_id, id) == id) return;
+    if (id == task.facts.server_id || !stored.by_gtid) return;
+    if (stored.handovers.size() >= handovers_max) stored.handovers.erase(stored.handovers.begin());
+    stored.handovers.push_back({id, stream.reached().gtids, stream.history()});
 }
 
 }  // namespace weir::connectors::mysql

@@ -85,7 +85,7 @@ result<> check_backlog_rules(const task_state& task) {
 result<> opening::connect(const std::optional<error>& gap) {
     if (task_.settings.accepts_differences && !std::exchange(has_accepted_, true)) {
         task_.stored.doubt.clear();
-        task_.stored.has_unchecked_rules = false;
+        task_.stored.has_unchecked_rules = task_.stored.was_replica = false;
     }
     auto server = open_server(task_.settings.login);
     if (!server) return pass(server);
@@ -99,7 +99,8 @@ result<> opening::connect(const std::optional<error>& gap) {
     captured_ = std::move(*captured);
     auto& stored = task_.stored;
     // MySQL forgets its progress at RESET REPLICA, so the difference must be kept.
-    stored.has_unlogged_changes |= has_unlogged_changes(stored, task_.facts);
+    if (stored.unlogged && stored.server == task_.facts.identity())
+        stored.has_unlogged_changes = has_unlogged_changes(stored, task_.facts);
     note_durability(stored, task_.facts);
     if (auto checked = check_findings(); !checked) return checked;
     for (auto* secret : {&stored.origin, &stored.key_salt}) {
@@ -115,8 +116,9 @@ result<> opening::connect(const std::optional<error>& gap) {
 }
 
 result<> opening::note_server_change() {
-    const auto& stored = task_.stored;
+    auto& stored = task_.stored;
     has_other_server_ = !stored.server.empty() && stored.server != task_.facts.identity();
+    if (has_other_server_) stored.was_replica = false;
     // The GTIDs of an offset from outside may lack earlier transactions too.
     task_.has_moved |=
         has_other_server_ || (stored.server.empty() && stored.reached && stored.by_gtid);
@@ -270,6 +272,16 @@ void opening::note_grants(std::span<const finding> found) {
     }
 }
 
+// The changes of another server count only if the source does not return to its own.
+void opening::follow_logging(bool loses_changes) {
+    const bool is_same_server = task_.stored.server == task_.facts.identity();
+    const bool has_lost_changes = std::exchange(awaits_logging_, loses_changes);
+    if (is_same_server ? loses_changes : has_lost_changes && !loses_changes)
+        task_.note_doubt(
+            "the topics may lack changes, because the server has not logged all of them for a "
+            "while; `weir verify` shows whether they do");
+}
+
 result<> opening::check_findings() {
     const bool has_no_position = !task_.stored.reached;
     auto found = setting_findings(task_.facts, task_.settings, captured_);
@@ -280,6 +292,7 @@ result<> opening::check_findings() {
     if (!more) return pass(more);
     found.insert(found.end(), more->begin(), more->end());
     note_grants(found);
+    if (!has_no_position) follow_logging(std::ranges::any_of(found, &finding::loses_changes));
     std::string errors;
     if (reads_columns) {
         task_.rule_problems.clear();
@@ -289,10 +302,6 @@ result<> opening::check_findings() {
         if (each.unused_rule && has_matched(task_.tables, *each.unused_rule)) continue;
         if (each.unused_rule) task_.rule_problems.emplace(each.text, *each.unused_rule);
         if (each.unfit_key) task_.key_problems[*each.unfit_key] = each.text;
-        if (each.loses_changes && !has_no_position && task_.stored.server == task_.facts.identity())
-            task_.note_doubt(
-                "the topics may lack changes, because the server has not logged "
-                "all of them for a while; `weir verify` shows whether they do");
         // Stop if a rule matches nothing and a formerly hidden column would be sent in clear.
         if ((each.unused_rule && reveals_column(task_)) || each.is == severity::stops_source ||
             (has_no_position && each.is == severity::stops_new_source))
@@ -326,8 +335,7 @@ result<> opening::choose_position(const std::optional<error>& gap) {
     using enum gap_extent;
     if (verdict.is != continues)
         return pass_gap(verdict.is == purged ? purged_files : whole_binlog, verdict.reason);
-    if (stored.server.empty() || stored.server == facts.identity())
-        stored.history.add(facts.history);
+    if (stored.server.empty()) stored.history.add(history_of(facts));
     if (gap)
         return pass_gap(
             is_file_purged(stored, facts) ? purged_files : whole_binlog,

@@ -25,6 +25,7 @@ class opening {
     enum class gap_extent : std::uint8_t { purged_files, without_gtids, whole_binlog };
 
     void note_grants(std::span<const finding> found);
+    void follow_logging(bool loses_changes);
     result<> check_findings();
     result<> read_file_facts();
     result<> note_server_change();
@@ -41,9 +42,10 @@ class opening {
     task_state& task_;
     table_events& events_;
     std::vector<catalog_table> captured_;
-    bool is_first_ = true;       // of the task's connections
-    bool starts_over_ = false;   // no position was stored
-    bool has_accepted_ = false;  // the problems from before this start
+    bool is_first_ = true;         // of the task's connections
+    bool starts_over_ = false;     // no position was stored
+    bool has_accepted_ = false;    // the problems from before this start
+    bool awaits_logging_ = false;  // the last server did not log all changes
     bool has_skipped_binlog_ = false;
     bool has_other_server_ = false;    // the stored position belongs to another server
     bool may_have_restarted_ = false;  // the server may have restarted since that position

@@ -86,10 +86,30 @@ tree json_of(const filter_watch& watch) {
                          {"logged", tree::array_of(watch.logged)}});
 }
 
+bool read_handovers(const tree& list, std::vector<handover>& into) {
+    for (const auto& each : list.items()) {
+        auto gtids = gtid_set::parse(each["gtids"].string());
+        if (!gtids) return false;
+        into.push_back({number_of<std::uint32_t>(each["server_id"]), std::move(*gtids),
+                        gtid_history(each["history"].string())});
+    }
+    return true;
+}
+
+tree json_of(const std::vector<handover>& handovers) {
+    auto out = tree::array();
+    for (const auto& each : handovers)
+        out.push_back(tree::object({{"server_id", each.server_id},
+                                    {"gtids", each.gtids.text()},
+                                    {"history", each.history.text()}}));
+    return out;
+}
+
 bool read_stream(const tree& json, position& into) {
     into = {.by_gtid = json["by_gtid"].is_true(),
             .server = std::string(json["server"].string()),
             .has_unlogged_changes = json["unlogged_changes"].is_true(),
+            .was_replica = json["was_replica"].is_true(),
             .history = gtid_history(json["history"].string()),
             .has_surveyed = json["surveyed"].is_true(),
             .has_snapshot_rows = json["snapshot_rows"].is_true(),
@@ -104,11 +124,14 @@ bool read_stream(const tree& json, position& into) {
             .doubt = std::string(json["doubt"].string()),
             .has_unchecked_rules = json["unchecked_rules"].is_true()};
     if (json["unlogged"].is_string()) into.unlogged = json["unlogged"].string();
+    if (const auto& id = json["last_server_id"]; id.integer())
+        into.last_server_id = number_of<std::uint32_t>(id);
     if (const auto& taken = json["takeover"]; taken.is_object())
         into.takeover = {number_of<std::uint64_t>(taken["event"]),
                          number_of<std::uint64_t>(taken["row"])};
     return read_point(json["reached"], into.reached) && read_point(json["resume"], into.resume) &&
-           read_point(json["taken_at"], into.taken_at);
+           read_point(json["taken_at"], into.taken_at) &&
+           read_handovers(json["handovers"], into.handovers);
 }
 
 tree json_of(const table_definition& definition) {
@@ -362,6 +385,9 @@ std::string offset_of(const position& at) {
     if (at.unlogged) out.set("unlogged", *at.unlogged);
     if (at.has_unlogged_changes) out.set("unlogged_changes", true);
     if (auto history = at.history.text(); !history.empty()) out.set("history", std::move(history));
+    if (at.was_replica) out.set("was_replica", true);
+    if (!at.handovers.empty()) out.set("handovers", json_of(at.handovers));
+    if (at.last_server_id) out.set("last_server_id", *at.last_server_id);
     if (at.takeover)
         out.set("takeover",
                 tree::object({{"event", at.takeover->events}, {"row", at.takeover->rows}}));

@@ -8,6 +8,13 @@
 
 namespace weir::connectors::mysql {
 
+// What was delivered when the stream turned to the transactions of another server.
+struct handover {
+    std::uint32_t server_id = 0;
+    gtid_set gtids = {};
+    gtid_history history = {};
+};
+
 struct position {
     // The end of what was delivered. Nothing before the first start, and after a reset.
     std::optional<binlog_point> reached = {};
@@ -16,7 +23,10 @@ struct position {
     std::string server = {};                   // that wrote the files; empty after a takeover
     std::optional<std::string> unlogged = {};  // that server's unlogged_progress()
     bool has_unlogged_changes = false;         // that progress has differed
+    bool was_replica = false;                  // and has not been writable since
     gtid_history history = {};
+    std::vector<handover> handovers = {};              // the last few; see late_changes.hpp
+    std::optional<std::uint32_t> last_server_id = {};  // of the last delivered transaction
     std::optional<taken_over> takeover = {};
     // The end of the binlog at a takeover. The foreign keys before it are not known.
     std::optional<binlog_point> taken_at = {};

@@ -54,8 +54,13 @@ bool is_file_purged(const position& stored, const server_facts& server) {
 }
 
 bool has_unlogged_changes(const position& stored, const server_facts& server) {
-    return stored.server == server.identity() && stored.unlogged &&
-           (stored.has_unlogged_changes || *stored.unlogged != server.replica.progress);
+    if (stored.server == server.identity() && stored.unlogged)
+        return stored.has_unlogged_changes || *stored.unlogged != server.replica.progress;
+    // An offset from outside has no history. MySQL lists such transactions in gtid_purged.
+    if (!server.is_mariadb || stored.server.empty() || !server.unlogged_progress()) return false;
+    auto known = stored.history;
+    known.add(server.history);
+    return !known.contains(gtid_history(server.replica.progress));
 }
 
 void note_durability(position& stored, const server_facts& server) {
@@ -76,7 +81,20 @@ void skip_to(position& stored, binlog_point next, const server_facts& server) {
     stored.resume.reset();
     stored.taken_at.reset();
     stored.by_gtid = server.has_gtids();
-    stored.history = server.history;
+    stored.history = history_of(server);
+    forget_handovers(stored);
+}
+
+void forget_handovers(position& stored) {
+    stored.handovers.clear();
+    stored.last_server_id.reset();
+}
+
+// A replica that began with a backup has not logged the transactions in it.
+gtid_history history_of(const server_facts& server) {
+    auto out = server.history;
+    if (server.is_mariadb) out.add(gtid_history(server.replica.progress));
+    return out;
 }
 
 resume_verdict judge_resume(const position& stored, const server_facts& server) {

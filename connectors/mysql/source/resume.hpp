@@ -24,12 +24,16 @@ resume_verdict judge_resume(const position& stored, const server_facts& server);
 const binlog_file* stored_file(const position& stored, const server_facts& server);
 // Whether this is the position's server, and its oldest file is later than the position.
 bool is_file_purged(const position& stored, const server_facts& server);
-// Whether the server has replicated transactions since it was last seen not to log them.
+// Whether the server has replicated undelivered transactions without logging them.
 bool has_unlogged_changes(const position& stored, const server_facts& server);
 // The position's files and offsets are now those of this server.
 void move_to_server(position& stored, const server_facts& server);
 // For a first start, and after a gap.
 void skip_to(position& stored, binlog_point next, const server_facts& server);
+// MariaDB's transactions up to now, whether it has logged or only applied them.
+gtid_history history_of(const server_facts& server);
+// For a position that jumps.
+void forget_handovers(position& stored);
 // Remembers the settings under which a crash would lose changes.
 void note_durability(position& stored, const server_facts& server);
 

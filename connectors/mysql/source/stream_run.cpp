@@ -214,26 +214,40 @@ result<> stream_run::watch_server() {
         if (auto watched = watch_grants(); !watched) return watched;
         if (auto watched = watch_exclusions(); !watched) return watched;
     }
+    if (auto watched = watch_replication(); !watched) return watched;
+    return check_writable();
+}
+
+result<> stream_run::watch_replication() {
     auto replica = read_replica_state(*task_.server);
     if (!replica) return pass(replica);
     if (const auto known = task_.facts.unlogged_progress(); known && *known != replica->progress)
         return fail("the server has become a replica", error_kind::temporary);
+    if (auto checked = check_detached(*replica); !checked) return checked;
     task_.facts.replica.galera_view = replica->galera_view;
     const auto rival =
         task_.rivals.check(task_.settings.login, *task_.server, task_.facts, task_.now_us);
     if (!rival) return pass(rival);
     task_.facts.replica.fault = replica->fault.empty() ? *rival : replica->fault;
-    return check_writable();
+    return {};
 }
 
-// The transactions of a successor must come from the successor itself. Otherwise they would hide
-// those that it had before its promotion.
-result<> stream_run::check_origin() {
-    if (stream_.committed()->server_id != task_.facts.server_id) {
-        if (auto checked = check_host(task_.settings.login, *task_.server, task_.facts); !checked)
-            return checked;
+// After RESET REPLICA ALL, a replica looks like a primary that was made read-only for a cutover.
+result<> stream_run::check_detached(replica_state& replica) {
+    auto& was_replica = task_.stored.was_replica;
+    if (replica.is_applying || !replica.fault.empty()) {
+        was_replica |= replica.is_applying || (replica.has_stopped_thread && !replica.is_hidden);
+        return {};
     }
-    return check_writable();
+    const auto is_unpromoted =
+        was_replica && replica.galera_view.empty() ? is_read_only(*task_.server) : false;
+    if (!is_unpromoted) return pass(is_unpromoted);
+    was_replica = *is_unpromoted;
+    if (was_replica)
+        replica.fault = task_.server->address().text() +
+                        " is no longer a replica but still read-only, so it gets no changes; if "
+                        "that is intended, set on_difference = \"accept\" for one start";
+    return {};
 }
 
 // A former primary may stay up, and get no more transactions.
@@ -254,9 +268,7 @@ result<> stream_run::fill(milliseconds timeout) {
         if (steps % 1024 == 0) task_.now_us = base::wall_us();
         if (task_.now_us > end_us) break;
         if (stream_.committed() != nullptr) {
-            const bool has_other_origin = origins_.insert(stream_.committed()->server_id).second;
-            if (auto checked = has_other_origin ? check_origin() : result<>(); !checked)
-                return checked;
+            note_handover(task_, stream_);
             if (auto written = changes_.write(); !written) return written;
             continue;
         }
@@ -302,12 +314,7 @@ void stream_run::store_position() {
     stored.resume = earlier != nullptr ? std::optional(*earlier) : std::nullopt;
     stored.history = stream_.history();
     move_to_server(stored, facts);
-    if (const auto missed = stream_.take_missed()) {
-        task_.note_doubt("the topics may lack changes, because " + task_.server->address().text() +
-                         " had transactions before the failover that the former server lacked, "
-                         "such as " +
-                         missed->text() + "; `weir verify` shows whether they do");
-    }
+    report_missed(task_, stream_);
 }
 
 }  // namespace weir::connectors::mysql

@@ -49,7 +49,8 @@ class stream_run {
     void watch_filter();
     void repair_stale_tables();
     result<> watch_server();
-    result<> check_origin();
+    result<> watch_replication();
+    result<> check_detached(replica_state& replica);
     result<> check_writable();
 
     task_state& task_;
@@ -62,7 +63,6 @@ class stream_run {
     backfill reads_;
     change_writer changes_;
     std::optional<low_mark> executed_;  // the stream must have these GTIDs at this place
-    std::set<std::uint32_t> origins_;   // the server ids of the transactions so far
     std::uint32_t torn_file_ = 0;       // the last one whose tail was skipped
     bool is_drained_ = false;
     std::int64_t watched_us_ = 0;

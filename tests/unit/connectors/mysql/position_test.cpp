@@ -135,6 +135,9 @@ TEST(mysql_position, is_read_as_it_was_written) {
     const position stream = {.reached = binlog_point{set_of("0-1-9"), "b.1", 5'000'000'000, 7},
                              .resume = binlog_point{{}, "b.1", 4},
                              .server = "1",
+                             .was_replica = true,
+                             .handovers = {{2, set_of("0-1-8"), gtid_history("0-1-8,0-2-3")}},
+                             .last_server_id = 2,
                              .takeover = taken_over{2, 3},
                              .origin = "o",
                              .key_salt = "s",
@@ -162,6 +165,10 @@ TEST(mysql_position, is_read_as_it_was_written) {
     const auto read = read_positions(stored).value();
     EXPECT_EQ(offset_of(read.stream), texts[0]);
     EXPECT_EQ(read.stream.reached, stream.reached);
+    EXPECT_TRUE(read.stream.was_replica);
+    EXPECT_EQ(read.stream.last_server_id, 2U);
+    ASSERT_EQ(read.stream.handovers.size(), 1U);
+    EXPECT_EQ(read.stream.handovers[0].history.text(), "0-1-8,0-2-3");
     ASSERT_EQ(read.tables.size(), 1U);
     EXPECT_EQ(read.tables[0].name, table.name);
     EXPECT_EQ(read.tables[0].definition, table.definition);
