@@ -2,6 +2,7 @@
 the stream. Method: look for the clear values in the topic and in the copy in Postgres."""
 from mysql_pipeline import GATE, ITEMS, SWAP, main, numbers, only_on
 from pipeline_process import weir
+from reading import read_to_end
 from sync_pair import scenario
 
 MASK = {"columns.mask": ["shop.users.email"]}
@@ -759,6 +760,26 @@ def a_new_column_with_a_former_name_of_a_hidden_one(shop):
         alter table users rename column mail to email; insert into users(id) values (2);
         drop table users; create table users(id int primary key, mail text)""")
     shop.reports("any new column mail of table shop.users is hidden")
+
+
+@scenario
+def the_position_lacks_a_hidden_default(shop):
+    shop.source("""create table users(id char(9) default 'private-0' primary key,
+        email char(9) default 'private-1', pin char(9) default 'private-2',
+        n char(9) default 'public'); insert into users() values ()""")
+    shop.capture = {**MASK, "columns.exclude": ["shop.users.pin"], "format": "debezium",
+                    "columns.hash": ["shop.users.id"], "columns.hash_salt": "salt",
+                    "key_converter": "json_schema"}
+    shop.run()
+    shop.await_events("users", 1)
+    shop.restart()
+    shop.source("insert into users(id) values ('private-3')")
+    shop.await_events("users", 2)
+    stored = str([each.value() for each in
+                  read_to_end(shop.weir.address, "connect-offsets", 1, fetch_wait_max_ms=10)])
+    assert "public" in stored and "private" not in stored
+    # The missing default must not look like a change of the keys' schema.
+    assert len(shop.events("users")) == 2 and not shop.source_problems()
 
 
 main()

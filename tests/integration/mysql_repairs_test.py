@@ -460,4 +460,26 @@ def a_partition_that_is_rebuilt_between_two_chunks_is_read(shop):
     shop.equal("many")
 
 
+@scenario
+def ddl_between_two_chunks_is_no_problem(shop):
+    shop.source(f"""create table many(id int primary key, a int);
+        insert into many select g, g from {numbers(1000)}; select get_lock('gate', 1)""")
+    shop.capture = {"snapshot.chunk_rows": 100, "snapshot.filter": {"shop.many": GATE}}
+    shop.more = shop.sink("copy", EVOLVING)
+    shop.run()
+
+    def await_state(state):
+        query = f"select 1 from information_schema.processlist where state = '{state}'"
+        shop.until(lambda: shop.source(query), state)
+    await_state("User lock")
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        # Without the binlog, the read meets the change before the stream does.
+        pool.submit(shop.server.sql,
+                    "set sql_log_bin = 0; alter table shop.many rename column a to b")
+        await_state("Waiting for table metadata lock")
+        shop.source("do release_lock('gate')")
+    shop.expect("select count(b) from shop.many", 1000)
+    assert "cannot read table" not in shop.weir.log()
+
+
 main()

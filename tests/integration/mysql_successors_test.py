@@ -1,5 +1,5 @@
-"""Goal: a change that the source cannot get from a successor or a replica is a gap or a problem, and
-an orderly switchover is neither. Method: change the roles and settings of two real servers."""
+"""Goal: a change that the source cannot get from a successor or a replica is a gap or a problem,
+and an orderly switchover is neither. Method: change the roles and settings of two real servers."""
 from mysql_pair import create_pair, start_behind_proxy, switch_over
 from mysql_pipeline import ITEMS, main, only_on
 from node import wait_for

@@ -33,6 +33,14 @@ bool is_error_of_condition(const error& failure) {
     return std::ranges::count(codes, failure.code) > 0;
 }
 
+// DDL between the description of a table and its query causes these.
+bool may_follow_ddl(const error& failure) {
+    constexpr unsigned unknown_column = 1054;
+    constexpr unsigned definition_changed = 1412;
+    return failure.code == unknown_column || failure.code == definition_changed ||
+           is_missing_table(failure);
+}
+
 std::string excluded_columns(const cdc::relation& table, const cdc::event_options& options) {
     std::string out;
     for (const auto& each : table.columns) {
@@ -226,6 +234,8 @@ void backfill::restart_job() {
 void backfill::fail_job(const error& failure) {
     auto& table = *job_->table;
     auto& progress = with_.history.tables[table.name];
+    constexpr int quick_retries_max = 10;
+    if (may_follow_ddl(failure) && progress.restarts < quick_retries_max) return restart_job();
     const auto text = "cannot read table " + table.name.text() + ": " + failure.text;
     if (progress.error != text) with_.task.host.warn(text);
     drop_job();

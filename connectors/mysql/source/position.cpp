@@ -134,9 +134,10 @@ bool read_stream(const tree& json, position& into) {
            read_handovers(json["handovers"], into.handovers);
 }
 
-tree json_of(const table_definition& definition) {
+tree json_of(const table_definition& definition, std::span<const std::size_t> hidden_defaults) {
     auto columns = tree::array();
-    for (const auto& each : definition.columns) {
+    for (std::size_t index = 0; index < definition.columns.size(); ++index) {
+        const auto& each = definition.columns[index];
         auto column = tree::object(
             {{"name", each.name}, {"kind", std::string(1, static_cast<char>(each.kind))}});
         if (each.size != 0) column.set("size", each.size);
@@ -146,7 +147,8 @@ tree json_of(const table_definition& definition) {
         if (each.is_padded) column.set("padded", true);
         if (!each.charset.empty()) column.set("charset", each.charset);
         if (!each.labels.empty()) column.set("labels", tree::array_of(each.labels));
-        if (each.initial) column.set("default", *each.initial);
+        if (each.initial && !std::ranges::contains(hidden_defaults, index))
+            column.set("default", *each.initial);
         columns.push_back(std::move(column));
     }
     return tree::object({{"columns", std::move(columns)}, {"key", tree::array_of(definition.key)}});
@@ -442,7 +444,7 @@ std::string offset_of(const table_state& table) {
                              {"definitions", table.topic.definition_count},
                              {"difference", table.topic.difference},
                              {"extra_rows", table.topic.has_extra_rows}});
-    if (table.definition) out.set("definition", json_of(*table.definition));
+    if (table.definition) out.set("definition", json_of(*table.definition, table.hidden_defaults));
     if (table.masks != mask_marks()) out.set("masks", json_of(table.masks));
     if (table.topic.had_key) out.set("had_key", true);
     if (table.topic.has_unfit_key) out.set("unfit_key", true);

@@ -42,6 +42,8 @@ std::expected<pending_read, std::string> read_requests::plan_read(table_state& t
             return std::unexpected(name + " cannot be read" + (now ? "" : ": " + now.error().text));
         // It is only for the condition, so no table map may rely on it.
         table.definition = std::move(now->definition);
+        for (auto& each : table.definition->columns)
+            each.initial.reset();  // A rule may hide it.
         table.note_unknown_change();
         number_columns(table, *table.definition);
     }

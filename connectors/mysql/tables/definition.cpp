@@ -98,9 +98,16 @@ std::string key_rule_text(const cdc::column_plan& plan, bool has_schema) {
     return change_text(*plan.change) + (is_cut ? ' ' + std::to_string(plan.length) : "");
 }
 
+bool shows_default(const cdc::column_plan* plan, const cdc::event_options& options) {
+    return plan != nullptr && (plan->change == nullptr || options.hides_like_debezium() ||
+                               plan->change->is == cdc::column_change::kind::none);
+}
+
 // What a column contributes to the schema of a key.
-std::string schema_text(const cdc::column& column, const cdc::column_plan& plan) {
-    auto out = ' ' + std::to_string(plan.with.schema->type) + ' ' + column.initial.value_or("");
+std::string schema_text(const cdc::column& column, const cdc::column_plan& plan,
+                        const cdc::event_options& options) {
+    auto out = ' ' + std::to_string(plan.with.schema->type) + ' ';
+    if (shows_default(&plan, options)) out += column.initial.value_or("");
     for (const auto& each :
          std::span(plan.with.schema->parameters, plan.with.schema->parameter_count))
         out.append(" ").append(each.value.data, each.value.size);
@@ -252,9 +259,21 @@ std::pair<std::string, std::string> option_digests(const cdc::relation& table,
         key += '\n' + field_name_of(table.columns[each.index].name, options) + ' ' +
                std::to_string(std::to_underlying(each.with.is));
         key += key_rule_text(each, settings.keys_have_schema);
-        if (settings.keys_have_schema) key += schema_text(table.columns[each.index], each);
+        if (settings.keys_have_schema) key += schema_text(table.columns[each.index], each, options);
     }
     return {cdc::short_digest(row), cdc::short_digest(key)};
+}
+
+std::vector<std::size_t> hidden_defaults(const cdc::relation& table,
+                                         const cdc::table_schema& schema,
+                                         const cdc::event_options& options) {
+    std::vector<std::size_t> out;
+    for (std::size_t index = 0; index < table.columns.size(); ++index) {
+        if (!shows_default(find_plan(schema.key(), index), options) &&
+            !shows_default(find_plan(schema.rows().columns, index), options))
+            out.push_back(index);
+    }
+    return out;
 }
 
 std::vector<std::size_t> required_dates(const table_state& table) {

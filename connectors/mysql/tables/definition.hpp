@@ -48,6 +48,10 @@ std::pair<std::string, std::string> option_digests(const cdc::relation& table,
                                                    const cdc::table_schema& schema,
                                                    const source_settings& settings);
 
+// The columns whose default a rule keeps out of the records. Rows may have it as their value.
+std::vector<std::size_t> hidden_defaults(const cdc::relation& table,
+                                         const cdc::table_schema& schema,
+                                         const cdc::event_options& options);
 // The NOT NULL columns that may yet hold an invalid date.
 std::vector<std::size_t> required_dates(const table_state& table);
 

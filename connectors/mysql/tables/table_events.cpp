@@ -124,6 +124,7 @@ void table_events::check_fields(table_state& table, const cdc::relation& relatio
     const auto note = [&](std::string& problem, const std::string& text) {
         if (std::exchange(problem, text) != text) task_.tables.note_status(table);
     };
+    table.hidden_defaults = hidden_defaults(relation, schema, options);
     note(table.uncut_problem, uncut_problem(schema, *table.definition, options.columns));
     note(table.key_rule_problem, key_rule_problem(schema, options));
     const bool has_key = !table.definition->key.empty();

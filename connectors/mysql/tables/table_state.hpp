@@ -149,9 +149,10 @@ struct table_state {
     std::vector<std::uint16_t> record_key = {};          // of that relation
     std::uint64_t epoch = 0;  // grows when a running read must begin again
     std::string written_definition = {};
-    std::vector<std::size_t> required_dates = {};  // columns whose NOT NULL the definition has
-    std::string field_collision = {};              // see cdc::find_field_collision()
-    std::string uncut_problem = {};                // see hidden_columns.hpp
+    std::vector<std::size_t> required_dates = {};   // columns whose NOT NULL the definition has
+    std::vector<std::size_t> hidden_defaults = {};  // columns whose default must not be stored
+    std::string field_collision = {};               // see cdc::find_field_collision()
+    std::string uncut_problem = {};                 // see hidden_columns.hpp
     std::string lost_key_problem = {};
     std::string key_rule_problem = {};
     std::uint64_t lossy_count = 0;  // grows when records lack characters or values
