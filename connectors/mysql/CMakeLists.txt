@@ -11,11 +11,12 @@ weir_connector(mysql OPTIONAL
   COLD binlog/constraints.cpp binlog/statement.cpp binlog/table_map.cpp binlog/tokens.cpp
   server/catalog.cpp server/charset_catalog.cpp server/column_type.cpp server/dsn.cpp
   server/replica_state.cpp server/rival_watch.cpp server/server_facts.cpp snapshot/mariadb_view.cpp
-  source/check.cpp source/filter_watch.cpp source/findings.cpp source/late_changes.cpp
-  source/lock_watch.cpp source/missed_renames.cpp source/opening.cpp source/option_table.cpp
-  source/options.cpp source/position.cpp source/read_requests.cpp source/resume.cpp
-  source/source.cpp source/source_offsets.cpp source/source_plan.cpp source/table_binder.cpp
-  source/task_report.cpp tables/cascade_watch.cpp tables/cascades.cpp tables/ddl_follower.cpp
+  source/check.cpp source/filter_watch.cpp source/findings.cpp source/galera.cpp
+  source/late_changes.cpp source/lock_watch.cpp source/missed_renames.cpp source/opening.cpp
+  source/option_table.cpp source/options.cpp source/position.cpp source/read_requests.cpp
+  source/resume.cpp source/source.cpp source/source_offsets.cpp source/source_plan.cpp
+  source/table_binder.cpp source/task_report.cpp tables/cascade_watch.cpp tables/cascades.cpp
+  tables/ddl_follower.cpp
   tables/definition.cpp tables/hidden_columns.cpp tables/kept_rows.cpp tables/key_effects.cpp
   tables/later_masks.cpp tables/read_history.cpp tables/table_book.cpp tables/table_events.cpp
   verify/create_text.cpp verify/cutover_survey.cpp verify/provided_tables.cpp

@@ -2,26 +2,9 @@
 up. Method: write to a second host of `dsn`, or move a proxy to another server."""
 import json
 
-from mysql_pair import create_pair, start_behind_proxy
+from mysql_pair import create_pair, refuses_cutover, start_behind_proxy
 from mysql_pipeline import FAMILY, GATE, ITEMS, main, numbers, only_on
-from mysql_server import execute, galera_pair
-from pipeline_process import weir
-from postgres_capture import component
 from sync_pair import EVOLVING, full_scenario, scenario
-
-
-def use_galera(shop):
-    """Returns two nodes. The source is the first."""
-    first, second = shop.cleanup.enter_context(galera_pair())
-    shop.use(first)
-    shop.source.create()
-    return first, second
-
-
-def refuses_cutover(shop, cause):
-    done = weir("cutover", "copy", "--file", shop.weir.file)
-    assert done.returncode == 2 and cause in done.stderr, done
-    shop.reports(cause)
 
 
 @scenario
@@ -116,46 +99,6 @@ def a_name_that_moves_to_an_expired_password_is_reported(shop):
     replica.sql("alter user weir password expire")
     proxy.target = ("127.0.0.1", replica.port)
     shop.reports("cannot log in again")
-
-
-@scenario
-@only_on("mariadb")
-def a_galera_node_that_leaves_its_cluster_is_noticed(shop):
-    first, second = use_galera(shop)
-    shop.source(ITEMS)
-    shop.capture = {"dsn": first.dsn(second)}
-    shop.more = shop.sink("copy", EVOLVING)
-    shop.more += component("source", "alone", {"dsn": first.dsn()}, "mysql")
-    shop.run()
-    shop.equal("items")
-    first.sql("set global wsrep_provider_options = 'gmcast.isolate=1'")
-    shop.use(second)
-    shop.apply("items", "insert into items(id) values (9)")
-    shop.until(lambda: "not in the primary component" in shop.weir.trace("alone"), "a problem")
-    assert not shop.source_problems()
-
-
-@scenario
-@only_on("mariadb")
-def the_other_half_of_a_split_galera_cluster_is_a_problem(shop):
-    first, second = shop.cleanup.enter_context(galera_pair())
-    shop.use(second)
-    shop.source.create()
-    shop.source(ITEMS)
-    shop.capture = {"dsn": second.dsn(first)}
-    shop.start_copy("items")
-
-    with first.connect() as session:
-        def await_status(name, value):
-            shop.until(lambda: execute(session, f"show status like '{name}'")[0][1] == value, name)
-        execute(session, "set global wsrep_provider_options = 'gmcast.isolate=1'")
-        await_status("wsrep_cluster_status", "non-Primary")
-        execute(session, "set global wsrep_provider_options = 'pc.bootstrap=YES'")
-        await_status("wsrep_ready", "ON")
-    # The source's node has the higher sequence number.
-    shop.apply("items", "insert into items(id) values (10); insert into items(id) values (11)")
-    first.sql("insert into shop.items(id) values (99)")
-    refuses_cutover(shop, "is writable too")
 
 
 @scenario
@@ -291,16 +234,6 @@ def a_virtual_column_on_a_replica_is_reported_once(shop):
     shop.source("set binlog_row_image = full")
     shop.apply("items", "update items set n = 6")
     assert not shop.source_problems()
-
-
-@scenario
-@only_on("mariadb")
-def a_virtual_column_on_galera_is_reported(shop):
-    _, second = use_galera(shop)
-    shop.source(ITEMS + "alter table items add v int as (n + 1) virtual")
-    shop.start_copy("items")
-    second.sql("set wsrep_sync_wait = 7, binlog_row_image = minimal; update shop.items set n = 5")
-    shop.reports("the virtual columns of shop.items (v)")
 
 
 def fail_over_after_own_writes(shop, *statements, later="update items set n = 0", more=""):

@@ -1,6 +1,7 @@
 """A primary and its replica, for the scenarios of mysql_pipeline."""
 from cut_proxy import CutProxy
 from mysql_pipeline import ITEMS
+from pipeline_process import weir
 
 
 def create_pair(shop):
@@ -18,6 +19,12 @@ def start_behind_proxy(shop):
     shop.capture = {"dsn": shop.server.dsn().replace(f":{port}/", f":{proxy.port}/")}
     shop.start_copy("items")
     return proxy
+
+
+def refuses_cutover(shop, cause):
+    done = weir("cutover", "copy", "--file", shop.weir.file)
+    assert done.returncode == 2 and cause in done.stderr, done
+    shop.reports(cause)
 
 
 def switch_over(primary, replica):

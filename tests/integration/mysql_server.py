@@ -212,17 +212,18 @@ def galera_options(name, port, peers, weight):
 
 
 @contextlib.contextmanager
-def galera_pair():
+def galera_pair(*options):
     """Two MariaDB nodes of a cluster. The second keeps the quorum without the first."""
     port = free_port()
-    first = MySql("mariadb", *galera_options("first", port, "", 1))
+    first = MySql("mariadb", *galera_options("first", port, "", 1), *options)
     script = f"{first.directory}/wsrep_sst_position"
     write_text(script, TRANSFER)
     os.chmod(script, 0o755)
     os.mkfifo(f"{script}.pipe")
     with mock.patch.dict(os.environ, PATH=f"{first.directory}:{os.environ['PATH']}"), first:
         first.shut_down()
-        second = MySql("mariadb", *galera_options("second", free_port(), f"127.0.0.1:{port}", 2))
+        second = MySql("mariadb", *galera_options("second", free_port(), f"127.0.0.1:{port}", 2),
+                       *options)
         shutil.copytree(f"{first.directory}/data", f"{second.directory}/data", dirs_exist_ok=True)
         for each in first, second:
             write_text(f"{each.directory}/users.sql", "")

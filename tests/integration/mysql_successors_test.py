@@ -51,7 +51,11 @@ def move_name_late(shop, has_own_write, has_backlog=False):
     switch_over(primary, replica)
     shop.use(replica)
     shop.source("insert into items(id) values (9)")
-    await_row(primary, 9)
+    # The XA PREPAREs must not look like further switchovers.
+    for key in range(30, 35):
+        shop.source(f"""xa start 'x'; insert into items(id) values ({key}); xa end 'x';
+            xa prepare 'x'; xa commit 'x'""")
+    await_row(primary, 34)
     if has_backlog:
         shop.run()
     shop.settle()
@@ -104,6 +108,38 @@ def a_second_switchover_hides_no_own_write_of_the_successor(shop):
     reports_divergence(shop)
 
 
+def fail_over_while_prepared(shop, own_writes):
+    primary, replica = create_pair(shop)
+    shop.source("create database other; create table other.t(n int)")
+    shop.capture = {"dsn": primary.dsn(replica)}
+    shop.start_copy("items")
+    primary.sql("""xa start 'x'; insert into shop.items(id) values (50); xa end 'x';
+        xa prepare 'x'""")
+    replica.catch_up(primary)
+    replica.sql("set global gtid_strict_mode = 0;" + own_writes * "insert into other.t values (1);")
+    shop.apply("items", "insert into items(id) values (4); insert into items(id) values (5)")
+    await_row(replica, 5)
+    primary.kill()
+    replica.promote()
+    shop.use(replica)
+    shop.apply("items", "xa commit 'x'")
+    assert shop.ids("items") == [1, 2, 3, 4, 5, 50]
+
+
+@scenario
+@only_on("mariadb")
+def a_prepared_transaction_hides_no_own_write_of_the_successor(shop):
+    fail_over_while_prepared(shop, own_writes=3)
+    reports_divergence(shop)
+
+
+@scenario
+@only_on("mariadb")
+def a_prepared_transaction_is_no_problem_at_a_failover(shop):
+    fail_over_while_prepared(shop, own_writes=0)
+    assert not shop.source_problems()
+
+
 @scenario
 def a_successor_that_has_not_logged_is_a_problem(shop):
     primary, replica = shop.use_own_server(), shop.add_server("--binlog-ignore-db=shop")
@@ -120,7 +156,9 @@ def a_successor_that_has_not_logged_is_a_problem(shop):
     replica.promote()
     replica.sql("insert into shop.items(id) values (4)")
     shop.reports("binlog_ignore_db")
+    shop.weir.stop()
     restart_with(replica)
+    shop.run()
     shop.reports("has not logged all of them")
 
 
@@ -159,6 +197,10 @@ def a_replica_that_stops_logging_has_a_gap(shop):
 @only_on("mariadb")
 def a_successor_that_stops_logging_has_a_gap(shop):
     apply_unlogged_and_promote(shop, reads_replica=False)
+    shop.stops("log_slave_updates", "on_gap")
+    shop.weir.stop()
+    restart_with(shop.server)
+    shop.run()
     shop.stops("log_slave_updates", "on_gap")
 
 

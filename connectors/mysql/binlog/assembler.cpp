@@ -361,7 +361,11 @@ result<> assembler::prepare(const event& next) {
         }
         current_.before = cursor_;
         // Its own GTID is delivered as an empty transaction.
-        open_transaction empty = {.facts = {.id = current_.facts.id}, .log = ++last_number_};
+        const auto& facts = current_.facts;
+        open_transaction empty = {.facts = {.id = facts.id,
+                                            .committed_us = facts.committed_us,
+                                            .server_id = facts.server_id},
+                                  .log = ++last_number_};
         prepared_.emplace_back(std::move(prepared->xid), std::exchange(current_, std::move(empty)));
     }
     commit();
@@ -395,9 +399,20 @@ void assembler::commit() {
     facts.end = {file_, offset_};
     is_committed_ = true;
     log_.open(current_.log);
-    if (delivered_ && (skips_by_place() ? facts.end <= delivered_->place()
-                                        : delivered_->gtids.contains(facts.id)))
-        finish();
+    if (!delivered_) return;
+    if (skips_by_place() ? facts.end > delivered_->place() : !precedes_delivered(facts.id)) return;
+    if (start_.is_mariadb && !skips_by_place() && !start_.history.contains(facts.id))
+        missed_ = facts.id;
+    finish();
+}
+
+// A replica's own transactions have sequence numbers that say nothing about the others. So this
+// skips up to the last delivered transaction of the domain, as MariaDB does.
+bool assembler::precedes_delivered(const gtid& id) const {
+    if (!start_.is_mariadb) return delivered_->gtids.contains(id);
+    const auto last = delivered_->gtids.last_of(id.domain);
+    if (!id.is_set() || !last.is_set() || last == cursor_.gtids.last_of(id.domain)) return false;
+    return id.server != last.server || id.number <= last.number;
 }
 
 result<std::optional<cdc::logged_message>> assembler::next_event() {
@@ -413,19 +428,19 @@ void assembler::finish() {
     const auto& id = current_.facts.id;
     start_.takeover.reset();
     start_.history.add(id);
+    if (delivered_ && !skips_by_place() && !precedes_delivered(id)) delivered_->gtids.add(id);
     cursor_.gtids.add(id);
     cursor_.offset = offset_;
-    if (delivered_ && !skips_by_place() && !delivered_->gtids.contains(id))
-        delivered_->gtids.add(id);
     forget_delivered();
     discard();
 }
 
 void assembler::forget_delivered() {
     if (!delivered_) return;
-    if (skips_by_place() ? cursor_.place() >= delivered_->place()
-                         : cursor_.gtids.contains(delivered_->gtids))
-        delivered_.reset();
+    const bool has_passed = skips_by_place()    ? cursor_.place() >= delivered_->place()
+                            : start_.is_mariadb ? cursor_.gtids == delivered_->gtids
+                                                : cursor_.gtids.contains(delivered_->gtids);
+    if (has_passed) delivered_.reset();
 }
 
 void assembler::discard() {

@@ -154,6 +154,7 @@ class assembler {
     void commit();
     // Otherwise the GTIDs of delivered_ decide.
     bool skips_by_place() const { return !start_.by_gtid || start_.prefers_places; }
+    bool precedes_delivered(const gtid& id) const;
     void forget_delivered();
     void discard();
     std::unexpected<error> damaged(const event& next) const;

@@ -144,6 +144,12 @@ void gtid_set::add_range(const std::string& source, range added) {
     ranges.insert(ranges.erase(first, end), added);
 }
 
+gtid gtid_set::last_of(std::uint32_t domain) const {
+    const auto found = domains_.find(domain);
+    if (found == domains_.end()) return {};
+    return {{}, domain, found->second.server, found->second.number};
+}
+
 void gtid_set::add(const gtid& id) {
     if (!id.is_set()) return;
     if (id.source.empty())

@@ -21,6 +21,7 @@ struct gtid {
 
     bool is_set() const { return number != 0; }
     std::string text() const;
+    bool operator==(const gtid&) const = default;
 };
 
 class gtid_set {
@@ -33,6 +34,8 @@ class gtid_set {
     bool empty() const { return ranges_.empty() && domains_.empty(); }
     bool contains(const gtid& id) const;
     bool contains(const gtid_set& other) const;
+    // MariaDB's last transaction in the domain; not set if there is none.
+    gtid last_of(std::uint32_t domain) const;
     void add(const gtid& id);
     void add(const gtid_set& other);
 

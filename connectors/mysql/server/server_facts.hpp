@@ -54,6 +54,7 @@ struct server_facts {
     }
     bool flushes_lazily() const { return variable("innodb_flush_log_at_trx_commit") == "0"; }
     bool is_galera() const { return variable("wsrep_on") == "ON"; }
+    bool has_node_gtids() const { return is_galera() && variable("wsrep_gtid_mode") == "OFF"; }
     // Whether a transaction with this server id was made here. Galera nodes may share an id.
     bool is_origin_of(std::uint32_t id) const { return id == server_id && !is_galera(); }
     bool has_transactions_of(const server_facts& other) const {

@@ -221,8 +221,11 @@ void note_handover(task_state& task, const assembler& stream) {
     const auto id = stream.committed()->server_id;
     if (std::exchange(stored.last_server_id, id) == id) return;
     if (id == task.facts.server_id || !stored.by_gtid) return;
-    if (stored.handovers.size() >= handovers_max) stored.handovers.erase(stored.handovers.begin());
-    stored.handovers.push_back({id, stream.reached().gtids, stream.history()});
+    auto& all = stored.handovers;
+    // Two servers that take turns must not displace a third.
+    const auto earlier = std::ranges::find(all, id, &handover::server_id);
+    if (all.size() >= handovers_max) all.erase(earlier == all.end() ? all.begin() : earlier);
+    all.push_back({id, stream.reached().gtids, stream.history()});
 }
 
 }  // namespace weir::connectors::mysql

@@ -7,6 +7,7 @@
 #include "connectors/mysql/model/engine.hpp"
 #include "connectors/mysql/server/binlog_feed.hpp"
 #include "connectors/mysql/source/findings.hpp"
+#include "connectors/mysql/source/galera.hpp"
 #include "connectors/mysql/source/missed_renames.hpp"
 #include "connectors/mysql/source/resume.hpp"
 #include "connectors/mysql/tables/definition.hpp"
@@ -94,13 +95,13 @@ result<> opening::connect(const std::optional<error>& gap) {
     auto facts = read_server_facts(*task_.server);
     if (!facts) return pass(facts);
     task_.facts = std::move(*facts);
+    if (auto waited = await_cluster(task_); !waited) return waited;
     auto captured = list_captured(*task_.server, task_.settings);
     if (!captured) return pass(captured);
     captured_ = std::move(*captured);
     auto& stored = task_.stored;
-    // MySQL forgets its progress at RESET REPLICA, so the difference must be kept.
-    if (stored.unlogged && stored.server == task_.facts.identity())
-        stored.has_unlogged_changes = has_unlogged_changes(stored, task_.facts);
+    // RESET REPLICA or a restart may remove the evidence.
+    if (has_unlogged_changes(stored, task_.facts)) stored.unlogged_server = task_.facts.identity();
     note_durability(stored, task_.facts);
     if (auto checked = check_findings(); !checked) return checked;
     for (auto* secret : {&stored.origin, &stored.key_salt}) {
@@ -275,7 +276,7 @@ void opening::note_grants(std::span<const finding> found) {
 // The changes of another server count only if the source does not return to its own.
 void opening::follow_logging(bool loses_changes) {
     const bool is_same_server = task_.stored.server == task_.facts.identity();
-    const bool has_lost_changes = std::exchange(awaits_logging_, loses_changes);
+    const bool has_lost_changes = std::exchange(task_.stored.awaits_logging, loses_changes);
     if (is_same_server ? loses_changes : has_lost_changes && !loses_changes)
         task_.note_doubt(
             "the topics may lack changes, because the server has not logged all of them for a "
@@ -342,6 +343,10 @@ result<> opening::choose_position(const std::optional<error>& gap) {
             gap->text + (stored.resume ? "; the source resumes before an XA transaction that was "
                                          "prepared (see XA RECOVER)"
                                        : ""));
+    if (auto checked = check_cluster_history(task_); !checked) {
+        const auto& failure = checked.error();
+        return failure.kind == error_kind::gap ? pass_gap(whole_binlog, failure.text) : checked;
+    }
     if (auto checked = check_successor(); !checked) return checked;
     const auto has_gtids = check_gtid_mode();
     if (!has_gtids && has_gtids.error().kind != error_kind::gap) return has_gtids;

@@ -42,10 +42,9 @@ class opening {
     task_state& task_;
     table_events& events_;
     std::vector<catalog_table> captured_;
-    bool is_first_ = true;         // of the task's connections
-    bool starts_over_ = false;     // no position was stored
-    bool has_accepted_ = false;    // the problems from before this start
-    bool awaits_logging_ = false;  // the last server did not log all changes
+    bool is_first_ = true;       // of the task's connections
+    bool starts_over_ = false;   // no position was stored
+    bool has_accepted_ = false;  // the problems from before this start
     bool has_skipped_binlog_ = false;
     bool has_other_server_ = false;    // the stored position belongs to another server
     bool may_have_restarted_ = false;  // the server may have restarted since that position

@@ -105,10 +105,26 @@ tree json_of(const std::vector<handover>& handovers) {
     return out;
 }
 
+bool read_commit(const tree& json, std::optional<cluster_commit>& into) {
+    if (json.is_null()) return true;
+    auto before = gtid_set::parse(json["before"].string());
+    if (!before) return false;
+    into = {std::move(*before), number_of<std::uint32_t>(json["domain"]),
+            number_of<std::int64_t>(json["time"])};
+    return true;
+}
+
+tree json_of(const cluster_commit& commit) {
+    return tree::object(
+        {{"before", commit.before.text()}, {"domain", commit.domain}, {"time", commit.time_s}});
+}
+
 bool read_stream(const tree& json, position& into) {
     into = {.by_gtid = json["by_gtid"].is_true(),
             .server = std::string(json["server"].string()),
-            .has_unlogged_changes = json["unlogged_changes"].is_true(),
+            .unlogged_server = std::string(json["unlogged_server"].string()),
+            .awaits_logging = json["awaits_logging"].is_true(),
+            .has_node_gtids = json["node_gtids"].is_true(),
             .was_replica = json["was_replica"].is_true(),
             .history = gtid_history(json["history"].string()),
             .has_surveyed = json["surveyed"].is_true(),
@@ -131,7 +147,8 @@ bool read_stream(const tree& json, position& into) {
                          number_of<std::uint64_t>(taken["row"])};
     return read_point(json["reached"], into.reached) && read_point(json["resume"], into.resume) &&
            read_point(json["taken_at"], into.taken_at) &&
-           read_handovers(json["handovers"], into.handovers);
+           read_handovers(json["handovers"], into.handovers) &&
+           read_commit(json["last_commit"], into.last_commit);
 }
 
 tree json_of(const table_definition& definition, std::span<const std::size_t> hidden_defaults) {
@@ -368,6 +385,16 @@ position after_reset(const position& before, bool replaces_rows) {
             .has_unchecked_rules = before.has_unchecked_rules};
 }
 
+bool copy_findings(const position& from, position& into) {
+    const auto findings = [](auto& of) {
+        return std::tie(of.doubt, of.unlogged_server, of.awaits_logging, of.has_flushed_lazily,
+                        of.has_unsynced_binlog);
+    };
+    if (findings(from) == findings(into)) return false;
+    findings(into) = findings(from);
+    return true;
+}
+
 std::string partition_of(const table_name& name) {
     return tree::object({{"source", "table"}, {"database", name.database}, {"table", name.table}})
         .dump();
@@ -385,7 +412,10 @@ std::string offset_of(const position& at) {
     if (at.resume) out.set("resume", json_of(*at.resume));
     if (at.taken_at) out.set("taken_at", json_of(*at.taken_at));
     if (at.unlogged) out.set("unlogged", *at.unlogged);
-    if (at.has_unlogged_changes) out.set("unlogged_changes", true);
+    if (!at.unlogged_server.empty()) out.set("unlogged_server", at.unlogged_server);
+    if (at.awaits_logging) out.set("awaits_logging", true);
+    if (at.has_node_gtids) out.set("node_gtids", true);
+    if (at.last_commit) out.set("last_commit", json_of(*at.last_commit));
     if (auto history = at.history.text(); !history.empty()) out.set("history", std::move(history));
     if (at.was_replica) out.set("was_replica", true);
     if (!at.handovers.empty()) out.set("handovers", json_of(at.handovers));

@@ -15,6 +15,13 @@ struct handover {
     gtid_history history = {};
 };
 
+// A transaction of a Galera cluster, as the next one of its domain after `before`.
+struct cluster_commit {
+    gtid_set before = {};
+    std::uint32_t domain = 0;
+    std::int64_t time_s = 0;
+};
+
 struct position {
     // The end of what was delivered. Nothing before the first start, and after a reset.
     std::optional<binlog_point> reached = {};
@@ -22,11 +29,14 @@ struct position {
     bool by_gtid = true;
     std::string server = {};                   // that wrote the files; empty after a takeover
     std::optional<std::string> unlogged = {};  // that server's unlogged_progress()
-    bool has_unlogged_changes = false;         // that progress has differed
-    bool was_replica = false;                  // and has not been writable since
+    std::string unlogged_server = {};  // has applied undelivered transactions without logging them
+    bool awaits_logging = false;       // the last server that the source has tried did not log
+    bool has_node_gtids = false;       // that server is a Galera node without wsrep_gtid_mode
+    bool was_replica = false;          // and has not been writable since
     gtid_history history = {};
     std::vector<handover> handovers = {};              // the last few; see late_changes.hpp
     std::optional<std::uint32_t> last_server_id = {};  // of the last delivered transaction
+    std::optional<cluster_commit> last_commit = {};    // see galera.hpp
     std::optional<taken_over> takeover = {};
     // The end of the binlog at a takeover. The foreign keys before it are not known.
     std::optional<binlog_point> taken_at = {};
@@ -49,6 +59,10 @@ struct position {
 // Keeps what must be the same in the next snapshot: the salt of the keys, and unique table ids.
 // Also keeps has_unchecked_rules, because a snapshot does not correct a rule.
 position after_reset(const position& before, bool replaces_rows);
+
+// Copies what a failed attempt to connect has found, and the server may forget. Returns whether
+// anything has changed.
+bool copy_findings(const position& from, position& into);
 
 struct stored_positions {
     position stream;

@@ -54,8 +54,9 @@ bool is_file_purged(const position& stored, const server_facts& server) {
 }
 
 bool has_unlogged_changes(const position& stored, const server_facts& server) {
+    if (!stored.unlogged_server.empty() && stored.unlogged_server == server.identity()) return true;
     if (stored.server == server.identity() && stored.unlogged)
-        return stored.has_unlogged_changes || *stored.unlogged != server.replica.progress;
+        return *stored.unlogged != server.replica.progress;
     // An offset from outside has no history. MySQL lists such transactions in gtid_purged.
     if (!server.is_mariadb || stored.server.empty() || !server.unlogged_progress()) return false;
     auto known = stored.history;
@@ -71,7 +72,8 @@ void note_durability(position& stored, const server_facts& server) {
 void move_to_server(position& stored, const server_facts& server) {
     stored.server = server.identity();
     stored.unlogged = server.unlogged_progress();
-    stored.has_unlogged_changes = false;
+    stored.unlogged_server.clear();
+    stored.has_node_gtids = server.has_node_gtids();
     stored.takeover.reset();
 }
 
@@ -82,12 +84,14 @@ void skip_to(position& stored, binlog_point next, const server_facts& server) {
     stored.taken_at.reset();
     stored.by_gtid = server.has_gtids();
     stored.history = history_of(server);
-    forget_handovers(stored);
+    forget_transactions(stored);
 }
 
-void forget_handovers(position& stored) {
+void forget_transactions(position& stored) {
+    stored.unlogged_server.clear();
     stored.handovers.clear();
     stored.last_server_id.reset();
+    stored.last_commit.reset();
 }
 
 // A replica that began with a backup has not logged the transactions in it.
@@ -114,9 +118,12 @@ resume_verdict judge_resume(const position& stored, const server_facts& server) 
             return {diverged, "this is the server " + server.identity() +
                                   ", but the position has no GTIDs and belongs to " +
                                   stored.server};
-    } else if (!may_be_same && server.is_galera() && server.variable("wsrep_gtid_mode") == "OFF") {
-        return {diverged,
-                "this is another Galera node, and wsrep_gtid_mode is OFF, so it has other GTIDs"};
+    } else if (!may_be_same &&
+               (server.has_node_gtids() || (stored.has_node_gtids && server.is_galera()))) {
+        return {
+            diverged,
+            "this is another Galera node, and wsrep_gtid_mode is OFF on one of the two, so they "
+            "have different GTIDs"};
     } else if (!server.has_gtids()) {
         return {diverged, "the position has GTIDs, but gtid_mode is not ON"};
     } else if (!has_delivered(server, reached.gtids)) {

@@ -32,8 +32,8 @@ void move_to_server(position& stored, const server_facts& server);
 void skip_to(position& stored, binlog_point next, const server_facts& server);
 // MariaDB's transactions up to now, whether it has logged or only applied them.
 gtid_history history_of(const server_facts& server);
-// For a position that jumps.
-void forget_handovers(position& stored);
+// For a position that jumps: forgets what it knows of single transactions.
+void forget_transactions(position& stored);
 // Remembers the settings under which a crash would lose changes.
 void note_durability(position& stored, const server_facts& server);
 

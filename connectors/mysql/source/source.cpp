@@ -87,6 +87,19 @@ sdk::outcome mysql_source::give_up(const error& failure, bool discards_batch) {
     return sdk::retry(failure.text);
 }
 
+// Stores the findings first, because a restart of the server may hide their cause. The rest of the
+// task's position is valid only after a survey.
+sdk::outcome mysql_source::fail_opening(const error& failure, sdk::source_batch& into) {
+    auto outcome = give_up(failure, false);
+    if (!unopened_->reached || !copy_findings(task_.stored, *unopened_)) return outcome;
+    deferred_ = std::move(outcome);
+    ++batches_.given;
+    given_offset_ = offset_of(*unopened_);
+    positions_ = {{sdk::text(stream_partition), sdk::text(given_offset_)}};
+    into.positions = positions_;
+    return sdk::ok();
+}
+
 bool mysql_source::has_ended() const {
     return task_.settings.snapshot.mode == snapshot_mode::initial_only && task_.writer &&
            task_.tables.queue().empty() && !is_open_;
@@ -104,7 +117,9 @@ sdk::outcome mysql_source::poll(std::chrono::milliseconds timeout, sdk::source_b
         stopped_.wait_for(lock, timeout, [&] { return task_.is_stopping.load(); });
     } else if (!run_) {
         // This batch has no rows, so that the host learns first which topics are loading.
-        if (const auto opened = open(); !opened) return give_up(opened.error(), false);
+        if (!unopened_) unopened_ = task_.stored;
+        if (const auto opened = open(); !opened) return fail_opening(opened.error(), into);
+        unopened_.reset();
     } else {
         filled = run_->fill(timeout);
     }

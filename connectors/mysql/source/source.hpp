@@ -35,6 +35,7 @@ class mysql_source final : public sdk::source {
     result<> open();
     void close();
     sdk::outcome give_up(const error& failure, bool discards_batch);
+    sdk::outcome fail_opening(const error& failure, sdk::source_batch& into);
     bool has_ended() const;
     void follow_writer();
     void give_positions(sdk::source_batch& into);
@@ -51,8 +52,9 @@ class mysql_source final : public sdk::source {
 
     std::mutex mutex_;  // for stopped_, and for replacing run_
     std::condition_variable stopped_;
-    std::unique_ptr<stream_run> run_;  // null while the source is closed
-    std::optional<error> gap_;         // the missing changes that ended the previous stream
+    std::unique_ptr<stream_run> run_;   // null while the source is closed
+    std::optional<error> gap_;          // the missing changes that ended the previous stream
+    std::optional<position> unopened_;  // from before the attempts to open that have failed
     std::optional<sdk::outcome> deferred_;
 
     struct batch_counts {

@@ -81,7 +81,7 @@ sdk::outcome move_position(const sdk::host& host, const source_settings& setting
     stored.resume.reset();
     stored.server.clear();
     stored.takeover.reset();
-    forget_handovers(stored);
+    forget_transactions(stored);
     stored.replaces_rows = false;  // No snapshot follows that would bring the rows back.
     if (count_of(offset["event"]) > 0 || count_of(offset["row"]) > 0)
         stored.takeover = {count_of(offset["event"]), count_of(offset["row"])};

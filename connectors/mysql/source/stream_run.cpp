@@ -4,6 +4,7 @@
 
 #include "base/time/clock.hpp"
 #include "connectors/mysql/source/findings.hpp"
+#include "connectors/mysql/source/galera.hpp"
 #include "connectors/mysql/source/late_changes.hpp"
 #include "connectors/mysql/source/resume.hpp"
 
@@ -269,6 +270,7 @@ result<> stream_run::fill(milliseconds timeout) {
         if (task_.now_us > end_us) break;
         if (stream_.committed() != nullptr) {
             note_handover(task_, stream_);
+            if (is_in_cluster_) note_cluster_commit(task_.stored, stream_);
             if (auto written = changes_.write(); !written) return written;
             continue;
         }

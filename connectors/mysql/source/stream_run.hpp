@@ -64,6 +64,7 @@ class stream_run {
     change_writer changes_;
     std::optional<low_mark> executed_;  // the stream must have these GTIDs at this place
     std::uint32_t torn_file_ = 0;       // the last one whose tail was skipped
+    bool is_in_cluster_ = task_.facts.is_mariadb && task_.facts.is_galera();
     bool is_drained_ = false;
     std::int64_t watched_us_ = 0;
     std::int64_t tables_watched_us_ = 0;

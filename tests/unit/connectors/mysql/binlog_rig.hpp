@@ -27,7 +27,7 @@ class binlog_rig {
     binlog_rig(bool is_mariadb, stream_start start, std::uint64_t memory_bytes = 1 << 20)
         : is_mariadb_(is_mariadb),
           log_(spill, memory_bytes),
-          stream(std::move(start), log_,
+          stream(with_dialect(std::move(start)), log_,
                  {.find_table =
                       [](std::string_view body) {
                           return std::make_shared<const table_interest>(
@@ -59,6 +59,10 @@ class binlog_rig {
     postgres::spill_memory spill;
 
   private:
+    stream_start with_dialect(stream_start start) const {
+        start.is_mariadb = is_mariadb_;
+        return start;
+    }
     result<> read_map(std::string_view body) {
         auto map = read_table_map(body, is_mariadb_);
         if (!map) return pass(map);

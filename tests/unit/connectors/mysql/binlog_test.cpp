@@ -88,7 +88,7 @@ TEST_P(recorded, binlog_stops_at_a_damaged_or_unknown_event) {
 
 TEST_P(recorded, binlog_never_skips_a_row_event_without_its_table_map) {
     const auto outcome = [&](bool has_rows, bool ends_statement) -> std::string {
-        binlog_rig rig(is_mariadb(), {.is_mariadb = is_mariadb()});
+        binlog_rig rig(is_mariadb(), {});
         for (auto bytes : events_) {
             bytes.resize(bytes.size() - 4);
             const auto next = *read_event(bytes);
