@@ -4,6 +4,7 @@ import threading
 
 from mysql_pipeline import FAMILY, GATE, ITEMS, SWAP, main, mysql_only, only_on
 from node import wait_for
+from reading import read_to_end
 from sync_pair import SECONDS, scenario
 
 
@@ -465,6 +466,17 @@ def a_view_follows_a_table_back_to_its_former_types(shop):
         shop.source(create("int", (1, 1)) + create("decimal(9, 2)", (key, 2.75)))
         shop.run()
         shop.shows(view, [{"id": key, "v": 2.75}])
+
+
+@scenario
+def a_backlog_is_committed_in_parts(shop):
+    shop.source("create table items(id int primary key)")
+    shop.capture = {"max.batch.size": 2, "commit_interval": "1ms"}
+    shop.after_backlog("".join(f"insert into items values ({each}), ({-each});"
+                               for each in range(1, 5001)))
+    records = read_to_end(shop.weir.address, "connect-offsets", 1, fetch_wait_max_ms=10)
+    assert sum(b"binlog" in each.key() for each in records) > 10
+    assert len(shop.events("items", "c")) == 10_000
 
 
 main()

@@ -7,7 +7,6 @@ from certificates import RSA, Authority
 from cut_proxy import CutProxy
 from mysql_pipeline import ITEMS, main, mysql_only, numbers, only_on
 from mysql_server import PASSWORD, execute
-from node import wait_for
 from sync_pair import full_scenario, scenario
 
 REMEDY = r"\b(?:SET (?:GLOBAL|PERSIST) \w+ = '?\w+'?|GRANT [^;\n]* TO [^\s;]+)"
@@ -192,40 +191,6 @@ def a_replica_that_has_never_connected_is_a_problem(shop):
     replica.follow(primary)
     shop.run()
     shop.reports("gets no changes from its primary")
-
-
-@full_scenario
-@only_on("8.4")
-def a_member_that_leaves_its_group_is_a_problem(shop):
-    primary, member = (shop.add_server("--report-host=127.0.0.1") for _ in range(2))
-    for each in primary, member:
-        settings = {"communication_stack": "MYSQL", "local_address": f"127.0.0.1:{each.port}",
-                    "group_name": "aaaaaaaa-aaaa-aaaa-aaaa-aaaaaaaaaaaa",
-                    "group_seeds": f"127.0.0.1:{primary.port}"}
-        each.sql("""reset binary logs and gtids;
-            install plugin group_replication soname 'group_replication.so';
-            change replication source to source_user = 'root'
-                for channel 'group_replication_recovery'""")
-        for name, value in settings.items():
-            each.sql(f"set global group_replication_{name} = '{value}'")
-    primary.sql("set global group_replication_bootstrap_group = on; start group_replication")
-    wait_for(lambda: primary.sql("select @@read_only") == [(0,)], 120, "the group has a primary")
-    member.sql("start group_replication")
-    shop.use(primary)
-    shop.source.create()(ITEMS)
-    member.catch_up(primary)
-    shop.capture = {"dsn": member.dsn()}
-    shop.start_copy("items")
-    shop.until(lambda: not shop.source_problems(), "the member is online")
-    assert "is a replica" in shop.verb("cutover", 2)
-    member.sql("stop group_replication")
-    shop.reports("not online in its replication group")
-    member.sql("start group_replication")
-    shop.until(lambda: not shop.source_problems(), "the member is online again")
-    shop.source.close()
-    primary.kill()
-    shop.reports("cannot reach most members")
-    primary.start()
 
 
 @full_scenario

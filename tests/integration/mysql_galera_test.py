@@ -99,6 +99,30 @@ def an_outdated_node_that_was_bootstrapped_is_a_gap(shop):
     shop.equal("items")
 
 
+def fail_over_after(shop, *statements):
+    own, other = start_on_cluster(shop, 0)
+    for each in statements:
+        shop.source(each)
+    last = own.executed_gtids()[0][0]
+    shop.until(lambda: last in shop.weir.page("/connectors/shop/offsets"), "the position is stored")
+    own.shut_down()
+    shop.use(other)
+    shop.apply("items", "insert into items(id) values (5)")
+    assert not shop.source_problems()
+
+
+@scenario
+@only_on("mariadb")
+def a_slow_commit_is_the_same_on_both_nodes(shop):
+    fail_over_after(shop, "begin", "insert into items(id) values (4)", "do sleep(1.2)", "commit")
+
+
+@scenario
+@only_on("mariadb")
+def ddl_is_the_same_on_both_nodes(shop):
+    fail_over_after(shop, "alter table items add index (s)")
+
+
 @scenario
 @only_on("mariadb")
 def the_source_waits_for_a_node_that_lags(shop):

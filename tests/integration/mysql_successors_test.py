@@ -23,7 +23,6 @@ def await_move(shop, count):
 
 def diverge(shop, replica):
     """The replica gets an update of its own, which the primary's then overwrites."""
-    replica.catch_up(shop.server)
     if replica.is_mariadb:
         for each in shop.server, replica:
             each.sql("set global gtid_strict_mode = 0")
@@ -44,10 +43,9 @@ def move_name_late(shop, has_own_write, has_backlog=False):
     shop.settle()
     if has_backlog:
         shop.weir.stop()
+    replica.catch_up(primary)
     if has_own_write:
         diverge(shop, replica)
-    else:
-        replica.catch_up(primary)
     switch_over(primary, replica)
     shop.use(replica)
     shop.source("insert into items(id) values (9)")
@@ -55,6 +53,10 @@ def move_name_late(shop, has_own_write, has_backlog=False):
     for key in range(30, 35):
         shop.source(f"""xa start 'x'; insert into items(id) values ({key}); xa end 'x';
             xa prepare 'x'; xa commit 'x'""")
+    # Nor may a third server that takes turns with the successor displace the switchover.
+    for key in range(40, 50) if primary.is_mariadb else ():
+        replica.sql(f"set server_id = 9; insert into shop.items(id) values ({key})")
+        shop.source(f"delete from items where id = {key}")
     await_row(primary, 34)
     if has_backlog:
         shop.run()
@@ -100,6 +102,7 @@ def a_second_switchover_hides_no_own_write_of_the_successor(shop):
     switch_over(replica, primary)
     shop.run()
     shop.settle()
+    replica.catch_up(primary)
     diverge(shop, replica)
     shop.settle()
     switch_over(primary, replica)
@@ -138,6 +141,27 @@ def a_prepared_transaction_hides_no_own_write_of_the_successor(shop):
 def a_prepared_transaction_is_no_problem_at_a_failover(shop):
     fail_over_while_prepared(shop, own_writes=0)
     assert not shop.source_problems()
+
+
+@scenario
+@only_on("mariadb")
+def a_restart_during_the_move_hides_no_own_write_of_the_successor(shop):
+    primary, replica = create_pair(shop)
+    shop.capture = {"dsn": primary.dsn(replica)}
+    shop.start_copy("items")
+    replica.catch_up(primary)
+    # The logged statement stops the source while the server still skips the other domain.
+    replica.sql("""set gtid_domain_id = 5; insert into shop.items(id) values (8);
+        set binlog_format = statement; delete from shop.items where id = 99""")
+    diverge(shop, replica)
+    shop.settle()
+    primary.kill()
+    replica.promote()
+    shop.use(replica)
+    shop.stops("logged as a statement")
+    shop.capture["on_gap"] = "accept"
+    shop.restart()
+    reports_divergence(shop)
 
 
 @scenario

@@ -169,8 +169,7 @@ result<> assembler::add_gtid_list(const event& next) {
     const auto list = read_gtid_list(next);
     if (!list) return damaged(next);
     for (const auto& each : *list) {
-        if (!start_.is_same_server && each.is_set() && !start_.history.contains(each))
-            missed_ = each;
+        if (start_.finds_missed && each.is_set() && !start_.history.contains(each)) missed_ = each;
         start_.history.add(each);
     }
     return {};
@@ -306,6 +305,7 @@ result<> assembler::add_statement(statement parsed) {
 
 result<> assembler::add_table_map(std::string_view bytes, const event& next) {
     if (next.body.size() < table_map_prefix) return damaged(next);
+    if (current_.facts.first_map_s == 0) current_.facts.first_map_s = next.time;
     auto found = ask_.find_table(next.body.substr(table_map_prefix));
     if (!found) return pass(found);
     const bool is_kept = (*found)->is_wanted && (*found)->obstacle.empty();

@@ -50,7 +50,8 @@ struct taken_over {
 struct transaction {
     gtid id;
     std::int64_t committed_us = 0;
-    std::uint32_t thread = 0;  // 0: not known
+    std::uint32_t first_map_s = 0;  // the time of its first table map; 0: it has none
+    std::uint32_t thread = 0;       // 0: not known
     std::uint32_t server_id = 0;
     binlog_place begin = {};
     binlog_place end = {};
@@ -74,6 +75,7 @@ struct stream_start {
     // if the server still has the binlog file that was read.
     bool prefers_places = false;
     gtid_history history = {};  // MariaDB's transactions that the source has not missed
+    bool finds_missed = false;  // compares it with the transactions that the server skips
     bool is_mariadb = false;
 };
 

@@ -95,26 +95,45 @@ result<> read_mariadb_facts(session& server, replica_state& into) {
     return {};
 }
 
-// SHOW REPLICA STATUS omits the channels of Group Replication. Its secondaries are read-only.
+result<> read_received(session& server, replica_state& into) {
+    const auto rows = server.query(
+        "SELECT RECEIVED_TRANSACTION_SET FROM performance_schema.replication_connection_status "
+        "WHERE CHANNEL_NAME = 'group_replication_applier'");
+    if (!rows && rows.error().code != server_code::table_denied) return pass(rows);
+    if (rows && !rows->empty())
+        into.received = gtid_set::parse(rows->front()[0]).value_or(gtid_set());
+    return {};
+}
+
+// SHOW REPLICA STATUS omits the channels of Group Replication. Its secondaries are read-only, but a
+// primary stays writable when it is cut off.
 result<> read_group_facts(session& server, replica_state& into) {
     const auto group = server.query(
         "SHOW GLOBAL VARIABLES WHERE Variable_name = 'group_replication_group_name' AND Value <> "
-        "'' AND @@global.read_only");
+        "''");
     if (!group || group->empty()) return group ? result<>() : pass(group);
-    const auto online = server.query(
-        "SELECT 1 FROM performance_schema.replication_group_members "
-        "HAVING SUM(MEMBER_ID = @@server_uuid AND MEMBER_STATE = 'ONLINE') > 0 "
-        "AND SUM(MEMBER_STATE = 'UNREACHABLE') * 2 < COUNT(*)");
-    if (!online && online.error().code != server_code::table_denied) return pass(online);
-    if (online && !online->empty()) {
-        into.is_applying = true;
-        return {};
+    const auto members = server.query(
+        "SELECT @@global.read_only, "
+        "COALESCE(MAX(IF(MEMBER_ID = @@server_uuid, MEMBER_STATE, NULL)), 'OFFLINE'), "
+        "SUM(MEMBER_STATE = 'UNREACHABLE') * 2 < COUNT(*) "
+        "FROM performance_schema.replication_group_members");
+    if (!members && members.error().code != server_code::table_denied) return pass(members);
+    if (members) {
+        const bool is_writable = members->front()[0] == "0";
+        const auto& state = members->front()[1];
+        if (is_writable && state == "OFFLINE") return {};
+        if (state == "ONLINE" && members->front()[2] == "1") {
+            into.is_applying |= !is_writable;
+            return read_received(server, into);
+        }
     }
-    into.fault = server.address().text() +
-                 (online ? " is not online in its replication group, or cannot reach most members, "
-                           "so it gets no changes"
-                         : " may have left its replication group; grant SELECT on "
-                           "performance_schema.replication_group_members to the user");
+    into.is_cut_off = true;
+    into.fault =
+        server.address().text() +
+        (members ? " is not online in its replication group, or cannot reach most members, "
+                   "so it gets no changes"
+                 : " may have left its replication group; grant SELECT on "
+                   "performance_schema.replication_group_members to the user");
     return {};
 }
 
@@ -128,10 +147,11 @@ result<> read_galera_facts(session& server, replica_state& into) {
     if (!rows) return pass(rows);
     for (const auto& row : *rows) {
         into.galera_view += row[1] + ' ';
-        if (row[0] == "wsrep_ready" && row[1] != "ON")
-            into.fault = server.address().text() +
-                         " is not in the primary component of its Galera cluster, so it gets no "
-                         "changes";
+        if (row[0] != "wsrep_ready" || row[1] == "ON") continue;
+        into.is_cut_off = true;
+        into.fault =
+            server.address().text() +
+            " is not in the primary component of its Galera cluster, so it gets no changes";
     }
     // The addresses may all be AUTO. Not every user may read this table.
     if (const auto members =

@@ -1,6 +1,7 @@
 // replica_state: whether a server replicates from another one, and how well. The functions block.
 #pragma once
 
+#include "connectors/mysql/model/gtid_set.hpp"
 #include "connectors/mysql/server/session.hpp"
 
 namespace weir::connectors::mysql {
@@ -11,7 +12,9 @@ struct replica_state {
     bool is_receiving = false;  // it is connected to a primary
     bool has_stopped_thread = false;
     bool can_see_status = true;
-    bool is_hidden = false;  // it has been a replica, and the user may not see whether it still is
+    bool is_hidden = false;   // it has been a replica, and the user may not see whether it still is
+    bool is_cut_off = false;  // from its group or Galera cluster; `fault` says so
+    gtid_set received = {};   // from its group, whether it has applied them or not
     std::string progress = {};     // changes whenever it applies a transaction of another server
     std::string filters = {};      // the names of those that are set
     std::string fault = {};        // why it gets no changes from its primary

@@ -13,15 +13,17 @@ result<std::optional<std::int64_t>> read_commit_time(session& server,
                                                      const cluster_commit& wanted) {
     if (auto asked = request_binlog(server, {.from = {wanted.before}, .waits = false}); !asked)
         return pass(asked);
+    std::optional<std::int64_t> begun;
     while (true) {
         const auto bytes = server.next_event();
         // A node that has joined by a state transfer lacks the earlier binlog.
         if (!bytes && bytes.error().code == server_code::binlog_unreadable) return std::nullopt;
         if (!bytes) return pass(bytes);
         const auto next = read_event(*bytes);
-        if (!next) return std::nullopt;
+        if (!next || (begun && begins_transaction(next->type))) return begun;
+        if (begun && next->type == event_type::table_map) return next->time;
         const auto first = begins_transaction(next->type) ? read_gtid(*next) : std::nullopt;
-        if (first && first->id.domain == wanted.domain) return next->time;
+        if (first && first->id.domain == wanted.domain) begun = next->time;
     }
 }
 
@@ -57,8 +59,10 @@ result<> check_cluster_history(const task_state& task) {
 
 void note_cluster_commit(position& stored, const assembler& stream) {
     const auto& committed = *stream.committed();
-    stored.last_commit = {stream.reached().gtids, committed.id.domain,
-                          committed.committed_us / 1'000'000};
+    if (committed.first_map_s == 0 && committed.ddl.empty()) return;
+    const auto time_s =
+        committed.first_map_s != 0 ? committed.first_map_s : committed.committed_us / 1'000'000;
+    stored.last_commit = {stream.reached().gtids, committed.id.domain, time_s};
 }
 
 }  // namespace weir::connectors::mysql

@@ -1,7 +1,8 @@
 // galera: checks a move to another node of a Galera cluster.
 //
 // The nodes often share a server_id. A node that was bootstrapped without the last transactions
-// then gives their GTIDs to others, and only the times tell them apart.
+// then gives their GTIDs to others, and only the times tell them apart. All nodes log the same time
+// for a table map and for DDL, but not for a commit.
 #pragma once
 
 #include "connectors/mysql/binlog/assembler.hpp"

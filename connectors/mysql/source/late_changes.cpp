@@ -58,8 +58,8 @@ class order_scan {
         const auto to_utf8 = [this](std::string text, std::uint32_t collation) {
             return task_.charsets.to_utf8(*task_.server, std::move(text), collation);
         };
-        return {{.is_same_server = history == nullptr,
-                 .history = history == nullptr ? gtid_history() : *history,
+        return {{.history = history == nullptr ? gtid_history() : *history,
+                 .finds_missed = history != nullptr,
                  .is_mariadb = task_.facts.is_mariadb},
                 log_,
                 {note_table, to_utf8}};
@@ -216,15 +216,18 @@ void report_missed(task_state& task, assembler& stream) {
 }
 
 void note_handover(task_state& task, const assembler& stream) {
-    constexpr std::size_t handovers_max = 4;
+    constexpr std::size_t handovers_max = 8;
     auto& stored = task.stored;
     const auto id = stream.committed()->server_id;
     if (std::exchange(stored.last_server_id, id) == id) return;
     if (id == task.facts.server_id || !stored.by_gtid) return;
     auto& all = stored.handovers;
-    // Two servers that take turns must not displace a third.
-    const auto earlier = std::ranges::find(all, id, &handover::server_id);
-    if (all.size() >= handovers_max) all.erase(earlier == all.end() ? all.begin() : earlier);
+    // The first and the last of each server stay, however often two servers take turns.
+    if (const auto first = std::ranges::find(all, id, &handover::server_id); first != all.end()) {
+        const auto last = std::ranges::find(first + 1, all.end(), id, &handover::server_id);
+        if (last != all.end()) all.erase(last);
+    }
+    if (all.size() >= handovers_max) all.erase(all.begin());
     all.push_back({id, stream.reached().gtids, stream.history()});
 }
 

@@ -126,6 +126,7 @@ bool read_stream(const tree& json, position& into) {
             .awaits_logging = json["awaits_logging"].is_true(),
             .has_node_gtids = json["node_gtids"].is_true(),
             .was_replica = json["was_replica"].is_true(),
+            .is_arriving = json["arriving"].is_true(),
             .history = gtid_history(json["history"].string()),
             .has_surveyed = json["surveyed"].is_true(),
             .has_snapshot_rows = json["snapshot_rows"].is_true(),
@@ -164,7 +165,7 @@ tree json_of(const table_definition& definition, std::span<const std::size_t> hi
         if (each.is_padded) column.set("padded", true);
         if (!each.charset.empty()) column.set("charset", each.charset);
         if (!each.labels.empty()) column.set("labels", tree::array_of(each.labels));
-        if (each.initial && !std::ranges::contains(hidden_defaults, index))
+        if (each.initial && std::ranges::count(hidden_defaults, index) == 0)
             column.set("default", *each.initial);
         columns.push_back(std::move(column));
     }
@@ -386,13 +387,14 @@ position after_reset(const position& before, bool replaces_rows) {
 }
 
 bool copy_findings(const position& from, position& into) {
-    const auto findings = [](auto& of) {
-        return std::tie(of.doubt, of.unlogged_server, of.awaits_logging, of.has_flushed_lazily,
-                        of.has_unsynced_binlog);
-    };
-    if (findings(from) == findings(into)) return false;
-    findings(into) = findings(from);
-    return true;
+    const auto before = offset_of(into);
+    into.doubt = from.doubt;
+    into.awaits_logging = from.awaits_logging;
+    into.has_flushed_lazily |= from.has_flushed_lazily;
+    into.has_unsynced_binlog |= from.has_unsynced_binlog;
+    // `from` may have passed that gap, but `into` has not.
+    if (!from.unlogged_server.empty()) into.unlogged_server = from.unlogged_server;
+    return offset_of(into) != before;
 }
 
 std::string partition_of(const table_name& name) {
@@ -417,6 +419,7 @@ std::string offset_of(const position& at) {
     if (at.has_node_gtids) out.set("node_gtids", true);
     if (at.last_commit) out.set("last_commit", json_of(*at.last_commit));
     if (auto history = at.history.text(); !history.empty()) out.set("history", std::move(history));
+    if (at.is_arriving) out.set("arriving", true);
     if (at.was_replica) out.set("was_replica", true);
     if (!at.handovers.empty()) out.set("handovers", json_of(at.handovers));
     if (at.last_server_id) out.set("last_server_id", *at.last_server_id);

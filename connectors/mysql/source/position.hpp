@@ -33,6 +33,7 @@ struct position {
     bool awaits_logging = false;       // the last server that the source has tried did not log
     bool has_node_gtids = false;       // that server is a Galera node without wsrep_gtid_mode
     bool was_replica = false;          // and has not been writable since
+    bool is_arriving = false;          // it has moved to that server, and has yet to catch up
     gtid_history history = {};
     std::vector<handover> handovers = {};              // the last few; see late_changes.hpp
     std::optional<std::uint32_t> last_server_id = {};  // of the last delivered transaction

@@ -11,6 +11,13 @@ bool has_delivered(const server_facts& server, const gtid_set& delivered) {
     return server.history.contains(gtid_history(delivered.text()));
 }
 
+// A writable member of a group may have a backlog too.
+bool may_apply(const server_facts& server, const gtid_set& delivered) {
+    auto expected = server.replica.received;
+    expected.add(server.end.gtids);
+    return server.replica.is_applying || (!server.is_mariadb && expected.contains(delivered));
+}
+
 // With semi-synchronous replication, MySQL sends a transaction before it commits it.
 bool is_committing(const position& stored, const server_facts& server) {
     const auto* file = stored_file(stored, server);
@@ -89,6 +96,7 @@ void skip_to(position& stored, binlog_point next, const server_facts& server) {
 
 void forget_transactions(position& stored) {
     stored.unlogged_server.clear();
+    stored.is_arriving = false;
     stored.handovers.clear();
     stored.last_server_id.reset();
     stored.last_commit.reset();
@@ -130,7 +138,7 @@ resume_verdict judge_resume(const position& stored, const server_facts& server) 
         if (is_committing(stored, server))
             return {waits, "the server has logged transactions that it has not committed yet"};
         // MySQL itself would ignore the GTIDs of a server that it does not know.
-        return {server.replica.is_applying ? waits : diverged,
+        return {may_apply(server, reached.gtids) ? waits : diverged,
                 "the server lacks transactions that the source has delivered; the position is \"" +
                     reached.gtids.text() + "\""};
     }

@@ -88,7 +88,8 @@ sdk::outcome mysql_source::give_up(const error& failure, bool discards_batch) {
 }
 
 // Stores the findings first, because a restart of the server may hide their cause. The rest of the
-// task's position is valid only after a survey.
+// task's position is valid only after a survey. So are the loading topics, which this batch leaves
+// as they are.
 sdk::outcome mysql_source::fail_opening(const error& failure, sdk::source_batch& into) {
     auto outcome = give_up(failure, false);
     if (!unopened_->reached || !copy_findings(task_.stored, *unopened_)) return outcome;

@@ -23,6 +23,12 @@ std::uint32_t reader_id(const source_settings& settings) {
     return settings.server_id != 0 ? settings.server_id : first + std::random_device()() % first;
 }
 
+// MariaDB skips each domain separately, so it may still do so after its first transaction.
+bool is_arriving(const task_state& task) {
+    const auto& stored = task.stored;
+    return stored.is_arriving || (!stored.server.empty() && stored.server != task.facts.identity());
+}
+
 stream_start start_of(const task_state& task) {
     const auto& stored = task.stored;
     return {.from = stored.resume.value_or(*stored.reached),
@@ -32,6 +38,7 @@ stream_start start_of(const task_state& task) {
             .takeover = stored.takeover,
             .prefers_places = task.facts.is_mariadb && stored_file(stored, task.facts) != nullptr,
             .history = stored.history,
+            .finds_missed = is_arriving(task),
             .is_mariadb = task.facts.is_mariadb};
 }
 
@@ -265,7 +272,10 @@ result<> stream_run::fill(milliseconds timeout) {
     is_drained_ = false;
     if (auto watched = is_open() ? result<>() : watch_server(); !watched) return watched;
     auto end_us = task_.now_us + fill_us_max;
+    const bool began_open = is_open();
     for (std::uint32_t steps = 1; !task_.is_batch_full(); ++steps) {
+        // A full batch ends within a transaction, so a backlog would never let the host commit.
+        if (began_open && !is_open()) break;
         if (steps % 1024 == 0) task_.now_us = base::wall_us();
         if (task_.now_us > end_us) break;
         if (stream_.committed() != nullptr) {
@@ -315,6 +325,7 @@ void stream_run::store_position() {
     stored.reached = stream_.reached();
     stored.resume = earlier != nullptr ? std::optional(*earlier) : std::nullopt;
     stored.history = stream_.history();
+    stored.is_arriving = is_arriving(task_) && stream_.place() < facts.end.place();
     move_to_server(stored, facts);
     report_missed(task_, stream_);
 }

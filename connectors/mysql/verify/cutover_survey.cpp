@@ -123,7 +123,7 @@ result<> list_column_traits(session& server, const table_name& name, base::json:
 result<> check_primary(session& server) {
     const auto replica = read_replica_state(server);
     if (!replica) return pass(replica);
-    if (!replica->galera_view.empty() && !replica->fault.empty()) return fail(replica->fault);
+    if (replica->is_cut_off) return fail(replica->fault);
     if (replica->is_applying || (!replica->fault.empty() && !replica->is_hidden))
         return fail(server.address().text() +
                     " is a replica, so it may lack changes; set dsn to its primary. If it is the "
