@@ -1,5 +1,7 @@
 """Goal: the source notices a member of Group Replication that gets no changes, and waits for one
 that lags. Method: stop, kill and hold up the two members of a real group."""
+import re
+
 from mysql_pipeline import ITEMS, main, only_on
 from mysql_server import execute
 from node import wait_for
@@ -51,8 +53,14 @@ def a_member_that_leaves_its_group_is_a_problem(shop):
 @only_on("8.4")
 def a_primary_that_is_cut_off_is_a_problem(shop):
     primary, member = create_group(shop)
+    primary.sql("revoke select on *.* from weir; grant select on shop.* to weir")
+    shop.run()
+    shop.reports("grant SELECT")
+    for each in re.findall(r"performance_schema\.\w+", shop.source_problems()):
+        primary.sql(f"grant select on {each} to weir")
+    shop.until(lambda: not shop.source_problems(), "the grants suffice")
+    shop.weir.stop()
     shop.start_copy("items")
-    assert not shop.source_problems()
     member.kill()
     shop.reports("cannot reach most members")
     assert "cannot reach most members" in shop.verb("cutover", 2)

@@ -95,16 +95,6 @@ result<> read_mariadb_facts(session& server, replica_state& into) {
     return {};
 }
 
-result<> read_received(session& server, replica_state& into) {
-    const auto rows = server.query(
-        "SELECT RECEIVED_TRANSACTION_SET FROM performance_schema.replication_connection_status "
-        "WHERE CHANNEL_NAME = 'group_replication_applier'");
-    if (!rows && rows.error().code != server_code::table_denied) return pass(rows);
-    if (rows && !rows->empty())
-        into.received = gtid_set::parse(rows->front()[0]).value_or(gtid_set());
-    return {};
-}
-
 // SHOW REPLICA STATUS omits the channels of Group Replication. Its secondaries are read-only, but a
 // primary stays writable when it is cut off.
 result<> read_group_facts(session& server, replica_state& into) {
@@ -115,7 +105,9 @@ result<> read_group_facts(session& server, replica_state& into) {
     const auto members = server.query(
         "SELECT @@global.read_only, "
         "COALESCE(MAX(IF(MEMBER_ID = @@server_uuid, MEMBER_STATE, NULL)), 'OFFLINE'), "
-        "SUM(MEMBER_STATE = 'UNREACHABLE') * 2 < COUNT(*) "
+        "SUM(MEMBER_STATE = 'UNREACHABLE') * 2 < COUNT(*), "
+        "(SELECT RECEIVED_TRANSACTION_SET FROM performance_schema.replication_connection_status "
+        "WHERE CHANNEL_NAME = 'group_replication_applier') "
         "FROM performance_schema.replication_group_members");
     if (!members && members.error().code != server_code::table_denied) return pass(members);
     if (members) {
@@ -124,7 +116,8 @@ result<> read_group_facts(session& server, replica_state& into) {
         if (is_writable && state == "OFFLINE") return {};
         if (state == "ONLINE" && members->front()[2] == "1") {
             into.is_applying |= !is_writable;
-            return read_received(server, into);
+            into.received = gtid_set::parse(members->front()[3]).value_or(gtid_set());
+            return {};
         }
     }
     into.is_cut_off = true;
@@ -133,7 +126,8 @@ result<> read_group_facts(session& server, replica_state& into) {
         (members ? " is not online in its replication group, or cannot reach most members, "
                    "so it gets no changes"
                  : " may have left its replication group; grant SELECT on "
-                   "performance_schema.replication_group_members to the user");
+                   "performance_schema.replication_group_members and "
+                   "performance_schema.replication_connection_status to the user");
     return {};
 }
 
