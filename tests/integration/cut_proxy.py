@@ -20,6 +20,7 @@ class CutProxy:
         self.refusing = False
         self.accepted = 0
         self.client_bytes = 0
+        self.on_request = lambda piece: None  # called before a client's bytes are passed on
         self.listener = socket.create_server(("127.0.0.1", self.port))
         threading.Thread(target=self.accept, daemon=True).start()
 
@@ -47,7 +48,9 @@ class CutProxy:
     def pump(self, source, sink, pair):
         try:
             while piece := source.recv(PIECE):
-                self.client_bytes += len(piece) if source is pair[0] else 0
+                if source is pair[0]:
+                    self.client_bytes += len(piece)
+                    self.on_request(piece)
                 self.passing.wait()
                 sink.sendall(piece)
         except OSError:

@@ -1,8 +1,10 @@
-"""Goal: a read on MariaDB misses no commit that the server logs before it is visible. Method: hold
-a commit while the binlog rotates, or write without a pause, and compare the copy."""
+"""Goal: a read on MariaDB misses no commit that the server logs before it is visible, and no DDL
+comes between its marks and its rows. Method: hold a commit while the binlog rotates, write without
+a pause, or hold a query, and compare the copy."""
 import threading
 from concurrent.futures import ThreadPoolExecutor
 
+from cut_proxy import CutProxy
 from mysql_pipeline import ITEMS, main, only_on
 from mysql_server import execute
 from node import wait_for
@@ -56,6 +58,41 @@ def a_busy_table_without_a_key_is_read_whole(shop):
         for each in writers:
             each.result()
     shop.equal("items", "log")
+
+
+def swap_before(shop, request):
+    """Tries to rename a masked table to one without a key, just before the source's request."""
+    shop.source("""create table people(id int, email text); insert into people values (1, 'public');
+        create table staged like people; insert into staged values (2, 'private')""")
+    proxy = CutProxy(shop.server.port)
+    shop.cleanup.callback(proxy.close)
+    pool = shop.cleanup.enter_context(ThreadPoolExecutor())
+    swaps = []
+    waiting = "select 1 from information_schema.processlist where state like '%metadata lock'"
+
+    def swap(piece):
+        if request in piece and not swaps:
+            swaps.append(pool.submit(shop.server.sql,
+                                     "rename table people to former, staged to people", "shop"))
+            wait_for(lambda: swaps[0].done() or shop.server.sql(waiting), SECONDS, "the swap")
+    proxy.on_request = swap
+    dsn = shop.server.dsn().replace(f":{shop.server.port}/", f":{proxy.port}/")
+    shop.capture = {"dsn": dsn + "?ssl-mode=disabled", "columns.mask": ["shop.staged.email"]}
+    shop.start_copy()
+    shop.expect("select id, email from shop.people", (2, "****"))
+    assert "private" not in str(shop.events("people"))
+
+
+@scenario
+def a_swap_before_a_keyless_query_shows_no_hidden_value(shop):
+    swap_before(shop, b"`people` WHERE (TRUE)")
+
+
+@scenario
+@only_on("mariadb")
+def a_swap_that_is_queued_during_the_view_holds_nothing_up(shop):
+    swap_before(shop, b"lock_wait_timeout = 0 FOR SELECT 1 FROM `shop`.`people`")
+    assert "cannot read table" not in shop.weir.log()
 
 
 main()

@@ -22,6 +22,7 @@ enum : unsigned {
     table_denied = 1142,
     column_denied = 1143,
     no_such_table = 1146,
+    lock_wait_timeout = 1205,
     privilege_denied = 1227,
     binlog_unreadable = 1236,
 };

@@ -196,6 +196,33 @@ result<low_mark> chunk_reader::open_view(const read_job& job, bool wants_view_pl
                 error_kind::temporary);
 }
 
+// No DDL may come between the view and the rows, because the stream would not have it before them.
+result<low_mark> chunk_reader::open_locked_view(const read_job& job) {
+    const auto touch = "SELECT 1 FROM " + quoted_name(job.table) + " LIMIT 1";
+    if (!server_->is_mariadb()) {
+        // The high mark must follow the view; see begin_transaction().
+        auto low = open_view(job, true);
+        const auto locked = low ? server_->execute(touch) : pass(low);
+        return locked ? low : pass(locked);
+    }
+    // MariaDB opens the view before any table, so another session holds the lock meanwhile.
+    const auto holder = second_session();
+    if (!holder) return pass(holder);
+    constexpr int tries_max = 10;
+    for (int tries = 1;; ++tries) {
+        auto locked = begin_transaction(**holder);
+        if (locked) locked = (*holder)->execute(touch);
+        auto low = locked ? open_view(job, true) : pass(locked);
+        // DDL may be queued behind the holder.
+        locked =
+            low ? server_->execute("SET STATEMENT lock_wait_timeout = 0 FOR " + touch) : pass(low);
+        if (auto released = (*holder)->execute("COMMIT"); !released) return pass(released);
+        if (locked) return low;
+        if (locked.error().code != server_code::lock_wait_timeout || tries == tries_max)
+            return pass(locked);
+    }
+}
+
 bool chunk_reader::add_row(const row_query& query, std::span<const std::string_view> row,
                            chunk& into) const {
     const auto width = query.definition().columns.size();
@@ -246,14 +273,8 @@ result<> chunk_reader::read_keyed(const read_job& job, const row_query& query) {
 result<> chunk_reader::read_keyless(const read_job& job, const row_query& query) {
     const bool is_innodb = engine_ == "innodb";
     const auto definition = std::make_shared<const table_definition>(query.definition());
-    auto low = open_view(job, true);
+    auto low = is_innodb ? open_locked_view(job) : open_view(job, true);
     if (!low) return pass(low);
-    if (is_innodb && !server_->is_mariadb()) {
-        // The high mark must follow the view; see begin_transaction().
-        const auto opened =
-            server_->execute("SELECT 1 FROM " + quoted_name(job.table) + " LIMIT 1");
-        if (!opened) return opened;
-    }
     // The changes of other engines are visible before they are logged.
     if (!is_innodb && low->view_place) low->place = *low->view_place;
     auto high = read_binlog_end(*server_);

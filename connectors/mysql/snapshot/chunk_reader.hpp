@@ -74,6 +74,7 @@ class chunk_reader {
     result<> read_keyed(const read_job& job, const row_query& query);
     result<> read_keyless(const read_job& job, const row_query& query);
     result<low_mark> open_view(const read_job& job, bool wants_view_place);
+    result<low_mark> open_locked_view(const read_job& job);
     result<low_mark> try_view(const table_name& table, bool wants_view_place);
     result<session*> second_session();
     result<> end_table(const read_job& job, std::unique_ptr<chunk> last);
