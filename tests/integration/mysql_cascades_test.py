@@ -2,10 +2,11 @@
 Method: change keys and parents, also while Weir is stopped, and compare /health and the copy."""
 import json
 
+from mysql_pair import watched_dsn
 from mysql_pipeline import FAMILY, GATE, ITEMS, SWAP, logs_cascades, main, numbers, only_on
 from mysql_server import PASSWORD
 from reading import read_to_end
-from sync_pair import scenario
+from sync_pair import EVOLVING, scenario
 
 
 def start_family(shop, **options):
@@ -131,6 +132,34 @@ def a_cascade_lets_the_running_read_finish(shop):
     shop.await_events("items", 999)
     shop.until(lambda: "".join(each["op"] for each in shop.events("items")) ==
                500 * "r" + "t" + 499 * "r", "two whole reads")
+
+
+def copies_among_cascades(shop, action):
+    """A parent row is deleted before each query of the child table."""
+    shop.source(FAMILY + f"insert into parents select g + 3 from {numbers(10000)}")
+
+    def delete(piece):
+        if b"`children` WHERE" in piece:
+            shop.server.sql("delete from shop.parents order by id desc limit 1")
+    shop.capture = {"dsn": watched_dsn(shop, delete), "on_cascade": action}
+    shop.more = shop.sink("copy", EVOLVING)
+    shop.run()
+    shop.equal("children")
+
+
+@scenario
+@only_on("mariadb", "8.0", "8.4")
+def steady_cascades_let_a_read_begin_and_then_queue_another(shop):
+    copies_among_cascades(shop, "reread")
+    shop.until(lambda: "".join(each["op"] for each in shop.events("children"))[:9] == "rrrrtrrrr",
+               "two whole reads")
+
+
+@scenario
+@only_on("mariadb", "8.0", "8.4")
+def steady_cascades_let_a_read_begin_and_then_are_a_problem(shop):
+    copies_among_cascades(shop, "warn")
+    shop.reports("shop.children", "belongs")
 
 
 def last_position(shop, table):

@@ -4,7 +4,7 @@ a pause, or hold a query, and compare the copy."""
 import threading
 from concurrent.futures import ThreadPoolExecutor
 
-from cut_proxy import CutProxy
+from mysql_pair import watched_dsn
 from mysql_pipeline import ITEMS, main, only_on
 from mysql_server import execute
 from node import wait_for
@@ -64,8 +64,6 @@ def swap_before(shop, request):
     """Tries to rename a masked table to one without a key, just before the source's request."""
     shop.source("""create table people(id int, email text); insert into people values (1, 'public');
         create table staged like people; insert into staged values (2, 'private')""")
-    proxy = CutProxy(shop.server.port)
-    shop.cleanup.callback(proxy.close)
     pool = shop.cleanup.enter_context(ThreadPoolExecutor())
     swaps = []
     waiting = "select 1 from information_schema.processlist where state like '%metadata lock'"
@@ -75,9 +73,7 @@ def swap_before(shop, request):
             swaps.append(pool.submit(shop.server.sql,
                                      "rename table people to former, staged to people", "shop"))
             wait_for(lambda: swaps[0].done() or shop.server.sql(waiting), SECONDS, "the swap")
-    proxy.on_request = swap
-    dsn = shop.server.dsn().replace(f":{shop.server.port}/", f":{proxy.port}/")
-    shop.capture = {"dsn": dsn + "?ssl-mode=disabled", "columns.mask": ["shop.staged.email"]}
+    shop.capture = {"dsn": watched_dsn(shop, swap), "columns.mask": ["shop.staged.email"]}
     shop.start_copy()
     shop.expect("select id, email from shop.people", (2, "****"))
     assert "private" not in str(shop.events("people"))

@@ -1,4 +1,4 @@
-"""A primary and its replica, for the scenarios of mysql_pipeline."""
+"""A primary with its replica, and proxies, for the scenarios of mysql_pipeline."""
 from cut_proxy import CutProxy
 from mysql_pipeline import ITEMS
 from pipeline_process import weir
@@ -12,11 +12,24 @@ def create_pair(shop):
     return primary, replica
 
 
-def start_behind_proxy(shop):
+def add_proxy(shop):
+    """Returns a proxy of the server, and a DSN that leads through it."""
     port = shop.server.port
     proxy = CutProxy(port)
     shop.cleanup.callback(proxy.close)
-    shop.capture = {"dsn": shop.server.dsn().replace(f":{port}/", f":{proxy.port}/")}
+    return proxy, shop.server.dsn().replace(f":{port}/", f":{proxy.port}/")
+
+
+def watched_dsn(shop, on_request):
+    """The function gets each request of the source before the server does."""
+    proxy, dsn = add_proxy(shop)
+    proxy.on_request = on_request
+    return dsn + "?ssl-mode=disabled"
+
+
+def start_behind_proxy(shop):
+    proxy, dsn = add_proxy(shop)
+    shop.capture = {"dsn": dsn}
     shop.start_copy("items")
     return proxy
 

@@ -188,6 +188,7 @@ void backfill::start(table_state& table) {
         snapshot_ = initial_tables(task.tables);
         task.host.info("reading the snapshot; tables left: " + std::to_string(snapshot_->size()));
     }
+    table.unread_cascade.clear();
     job_.emplace(&table, table.epoch, task.now_us, table.lossy_count).has_rows =
         !read.after.empty();
     read_job next = {
@@ -249,6 +250,16 @@ void backfill::fail_job(const error& failure) {
     ++with_.history.version;
 }
 
+bool backfill::is_outdated(const table_definition& definition) const {
+    const auto& table = *job_->table;
+    const bool has_cascade =
+        !table.unread_cascade.empty() && table.reads.front().kind != read_kind::definition;
+    if (definition.key.empty()) return has_cascade || !job_->window.empty();
+    // Steady cascades must not keep the read from beginning, so end_chunk() follows them instead.
+    constexpr int restarts_max = 3;
+    return has_cascade && with_.history.tables[table.name].restarts < restarts_max;
+}
+
 // Returns whether the chunk is still valid.
 bool backfill::begin_chunk() {
     auto& task = with_.task;
@@ -268,7 +279,7 @@ bool backfill::begin_chunk() {
             table.reads.front().kind == read_kind::initial && !table.topic.has_records);
         table.ddl.may_be_unlogged = false;
     }
-    if (job_->epoch != table.epoch || (definition.key.empty() && !job_->window.empty())) {
+    if (job_->epoch != table.epoch || is_outdated(definition)) {
         restart_job();
         return false;
     }
@@ -371,10 +382,19 @@ void backfill::end_chunk() {
         error.clear();
         ++with_.history.version;
     }
-    if (!done->ends_table) {
+    auto cascade = std::exchange(table.unread_cascade, {});
+    if (table.reads.front().kind == read_kind::definition) cascade.clear();
+    if (done->ends_table) {
+        end_read();
+    } else {
         table.reads.front().after = std::move(done->last_key);
-        return with_.task.tables.note_change(table);
+        with_.task.tables.note_change(table);
     }
+    if (!cascade.empty()) with_.events.follow_cascade(table, std::move(cascade));
+}
+
+void backfill::end_read() {
+    auto& table = *job_->table;
     // The table's rows stay whole for a while, even if the next cascade has come already.
     if (auto& reread_us = with_.history.tables[table.name].reread_us;
         reread_us != 0 && table.reads.front().is_required())

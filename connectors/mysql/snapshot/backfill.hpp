@@ -54,10 +54,12 @@ class backfill {
     void drop_job();
     void restart_job();
     void fail_job(const error& failure);
+    bool is_outdated(const table_definition& definition) const;
     bool begin_chunk();
     void write_rows();
     cdc::snapshot_marker marker_of(bool ends_table) const;
     void end_chunk();
+    void end_read();
 
     tools with_;
     std::shared_ptr<const std::vector<table_name>> snapshot_;

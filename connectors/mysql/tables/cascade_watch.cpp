@@ -301,12 +301,10 @@ void cascade_watch::check_unfollowed_keys(const statement& parsed) {
     for (const auto& each : unlinked_by(parsed)) {
         auto* table = task_.tables.find(each);
         if (table == nullptr || !has_unfollowed_keys(each)) continue;
-        if (follow_cascade(*table)) continue;
-        events_.note_difference(*table,
-                                "may have changed without events, by a cascade through a table "
-                                "that was not captured; the schema was changed again before the "
-                                "source could read that table's foreign keys",
-                                true);
+        follow_cascade(*table,
+                       "may have changed without events, by a cascade through a table "
+                       "that was not captured; the schema was changed again before the "
+                       "source could read that table's foreign keys");
     }
 }
 
@@ -397,28 +395,23 @@ void cascade_watch::report_unknown_keys(const statement& parsed) {
     }
 }
 
-// Returns false if no read will bring the table's changes, so that they must be reported.
-bool cascade_watch::follow_cascade(table_state& table) {
-    if (!table.topic.has_records || (!table.reads.empty() && table.reads.front().truncates)) {
-        // Only the chunks that are not delivered yet are outdated.
-        ++table.epoch;
-        return true;
-    }
-    if (task_.settings.rereads_cascades) task_.tables.add_reread(table);
-    return task_.settings.rereads_cascades;
+void cascade_watch::follow_cascade(table_state& table, std::string difference) {
+    // Then only the chunks that are not delivered yet may be outdated.
+    if (!table.topic.has_records || (!table.reads.empty() && table.reads.front().truncates))
+        table.unread_cascade = std::move(difference);
+    else
+        events_.follow_cascade(table, std::move(difference));
 }
 
 void cascade_watch::act(std::span<const cascade_graph::effect> effects, const table_name& parent) {
     for (const auto& each : effects) {
         auto* table = task_.tables.find(each.table);
-        if (table == nullptr || follow_cascade(*table)) continue;
-        events_.note_difference(*table,
-                                "may have changed without events: its foreign key " +
-                                    (each.constraint.empty() ? "" : each.constraint + " ") +
-                                    "cascades a change that began in " + parent.text() +
-                                    ", which the binlog omits. To follow later cascades, set "
-                                    "on_cascade = \"reread\"",
-                                true);
+        if (table == nullptr) continue;
+        follow_cascade(*table, "may have changed without events: its foreign key " +
+                                   (each.constraint.empty() ? "" : each.constraint + " ") +
+                                   "cascades a change that began in " + parent.text() +
+                                   ", which the binlog omits. To follow later cascades, set "
+                                   "on_cascade = \"reread\"");
     }
 }
 

@@ -48,7 +48,7 @@ class cascade_watch {
     result<> note_unfollowed_keys(const std::vector<table_name>& names);
     std::set<table_name> unlinked_by(const statement& parsed) const;
     void check_unfollowed_keys(const statement& parsed);
-    bool follow_cascade(table_state& table);
+    void follow_cascade(table_state& table, std::string difference);
     void store_keys(const table_name& child, std::vector<cascading_key> keys);
     void keep_earlier_keys(const table_name& child);
     void rename_table(const table_name& former, const table_name& name);

@@ -289,6 +289,11 @@ void table_events::note_difference(table_state& table, std::string reason, bool 
     task_.tables.note_status(table);
 }
 
+void table_events::follow_cascade(table_state& table, std::string difference) {
+    if (task_.settings.rereads_cascades) return task_.tables.add_reread(table);
+    note_difference(table, std::move(difference), true);
+}
+
 void table_events::note_unknown_origin(const table_state& table, std::string_view cause) {
     task_.note_doubt("table " + table.name.text() + " " + std::string(cause) +
                      ", so it may have copies of hidden columns; if it does, add a rule");

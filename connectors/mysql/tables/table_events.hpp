@@ -71,6 +71,8 @@ class table_events {
     // After a truncate event: whether it is certain to pass the steps. If not, that is a problem.
     bool check_truncate(table_state& table);
     void note_difference(table_state& table, std::string reason, bool has_extra_rows);
+    // Applies on_cascade to a table whose delivered rows may be outdated.
+    void follow_cascade(table_state& table, std::string difference);
     // A truncate event has emptied the topic.
     void end_difference(table_state& table);
 
