@@ -1,10 +1,12 @@
 """Goal: each cascade is reported or read again, even if the catalog no longer shows its key.
 Method: change keys and parents, also while Weir is stopped, and compare /health and the copy."""
 import json
+import threading
 
 from mysql_pair import watched_dsn
 from mysql_pipeline import FAMILY, GATE, ITEMS, SWAP, logs_cascades, main, numbers, only_on
 from mysql_server import PASSWORD
+from pipeline_process import weir
 from reading import read_to_end
 from sync_pair import EVOLVING, scenario
 
@@ -134,9 +136,9 @@ def a_cascade_lets_the_running_read_finish(shop):
                500 * "r" + "t" + 499 * "r", "two whole reads")
 
 
-def copies_among_cascades(shop, action):
+def copies_among_cascades(shop, action, more=""):
     """A parent row is deleted before each query of the child table."""
-    shop.source(FAMILY + f"insert into parents select g + 3 from {numbers(10000)}")
+    shop.source(FAMILY + f"{more} insert into parents select g + 3 from {numbers(10000)}")
 
     def delete(piece):
         if b"`children` WHERE" in piece:
@@ -160,6 +162,35 @@ def steady_cascades_let_a_read_begin_and_then_queue_another(shop):
 def steady_cascades_let_a_read_begin_and_then_are_a_problem(shop):
     copies_among_cascades(shop, "warn")
     shop.reports("shop.children", "belongs")
+
+
+@scenario
+def steady_cascades_are_no_problem_for_an_empty_table(shop):
+    copies_among_cascades(shop, "warn", more="delete from children;")
+    shop.streaming()
+    assert not shop.source_problems()
+
+
+@scenario
+@only_on("mariadb", "8.0", "8.4")
+def a_keyless_read_does_not_outlast_a_cascade(shop):
+    shop.source(FAMILY.replace("children(id int primary key", "children(id int"))
+    threads, deleted = set(), threading.Event()
+
+    # The delete follows the view of the second read. MariaDB's marks are late, too.
+    def delete(piece):
+        if b"`children` LIMIT 1" in piece and shop.events("children"):
+            threads.add(threading.get_ident())
+        is_due = (b"lock_wait_timeout = 0" if shop.server.is_mariadb else b"SHOW ") in piece
+        if is_due and threading.get_ident() in threads and not deleted.is_set():
+            deleted.set()
+            shop.server.sql("delete from shop.parents where id = 1")
+            shop.until(lambda: "without events" in shop.weir.log(), "the stream has the cascade")
+    shop.capture = {"dsn": watched_dsn(shop, delete)}
+    shop.start_copy("children")
+    weir("snapshot", "shop", "shop.children", "--file", shop.weir.file)
+    shop.until(deleted.is_set, "the parent is deleted")
+    shop.equal("children")
 
 
 def last_position(shop, table):

@@ -91,4 +91,15 @@ def a_swap_that_is_queued_during_the_view_holds_nothing_up(shop):
     assert "cannot read table" not in shop.weir.log()
 
 
+@scenario
+@only_on("mariadb")
+def the_source_does_not_use_the_query_cache(shop):
+    """An answer from the cache would take no lock."""
+    server = shop.use_own_server("--query-cache-type=ON", "--query-cache-size=16M")
+    shop.source("create table log(n int); insert into log values (1)")
+    shop.run()
+    shop.await_events("log", 1)
+    assert server.sql("show global status like 'Qcache_inserts'")[0][1] == "0"
+
+
 main()

@@ -36,6 +36,9 @@ constexpr std::string_view session_settings =
     "sort_buffer_size "
     "= 4194304, ";
 
+// An answer from the query cache would not lock the table.
+constexpr const char* mariadb_settings = "max_statement_time = 0, query_cache_type = OFF";
+
 using result_set = std::unique_ptr<MYSQL_RES, decltype(&mysql_free_result)>;
 
 // Of the login that this thread has under way.
@@ -207,9 +210,8 @@ result<std::unique_ptr<session>> session::open(const connection_settings& login,
         return fail("no file descriptor is left for a connection", error_kind::temporary);
     keep_alive(opened->socket);
     std::unique_ptr<session> out(new session(std::move(opened)));
-    auto done =
-        out->execute(std::string(session_settings) +
-                     (out->is_mariadb() ? "max_statement_time = 0" : "max_execution_time = 0"));
+    auto done = out->execute(std::string(session_settings) +
+                             (out->is_mariadb() ? mariadb_settings : "max_execution_time = 0"));
     if (done)
         done = out->execute("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ONLY");
     if (!done) return pass(done);

@@ -189,6 +189,7 @@ void backfill::start(table_state& table) {
         task.host.info("reading the snapshot; tables left: " + std::to_string(snapshot_->size()));
     }
     table.unread_cascade.clear();
+    table.has_unread_difference = false;
     job_.emplace(&table, table.epoch, task.now_us, table.lossy_count).has_rows =
         !read.after.empty();
     read_job next = {
@@ -252,9 +253,11 @@ void backfill::fail_job(const error& failure) {
 
 bool backfill::is_outdated(const table_definition& definition) const {
     const auto& table = *job_->table;
-    const bool has_cascade =
-        !table.unread_cascade.empty() && table.reads.front().kind != read_kind::definition;
-    if (definition.key.empty()) return has_cascade || !job_->window.empty();
+    if (table.reads.front().kind == read_kind::definition) return false;
+    const bool has_cascade = !table.unread_cascade.empty();
+    // The truncate event before the rows would end the difference.
+    const bool has_difference = table.has_unread_difference && !is_open_;
+    if (definition.key.empty()) return has_cascade || has_difference || !job_->window.empty();
     // Steady cascades must not keep the read from beginning, so end_chunk() follows them instead.
     constexpr int restarts_max = 3;
     return has_cascade && with_.history.tables[table.name].restarts < restarts_max;
@@ -274,10 +277,13 @@ bool backfill::begin_chunk() {
                             ", so its topic gets no more changes, and its copies may be empty");
         with_.events.remove(table, table.ddl.may_be_renamed ? "renamed" : "dropped");
     } else if (!is_open_) {
+        // This read corrects a difference that only its own definition shows.
+        const bool has_unread_difference = table.has_unread_difference;
         with_.events.adopt(
             table, definition,
             table.reads.front().kind == read_kind::initial && !table.topic.has_records);
         table.ddl.may_be_unlogged = false;
+        table.has_unread_difference = has_unread_difference;
     }
     if (job_->epoch != table.epoch || is_outdated(definition)) {
         restart_job();
@@ -294,8 +300,8 @@ bool backfill::begin_chunk() {
     if (begins_table && definition.key.empty() &&
         task.settings.events.format == cdc::event_format::exact)
         with_.events.truncate(table);
-    const bool ends_difference =
-        !table.topic.has_extra_rows && table.lossy_count == job_->lossy_count;
+    const bool ends_difference = !table.topic.has_extra_rows && !table.has_unread_difference &&
+                                 table.lossy_count == job_->lossy_count;
     if (begins_table && !table.topic.difference.empty() && ends_difference) {
         // From now on the topic is right only if the read ends.
         table.topic.difference.clear();
@@ -382,8 +388,9 @@ void backfill::end_chunk() {
         error.clear();
         ++with_.history.version;
     }
-    auto cascade = std::exchange(table.unread_cascade, {});
-    if (table.reads.front().kind == read_kind::definition) cascade.clear();
+    const bool has_rows =
+        table.topic.has_records && table.reads.front().kind != read_kind::definition;
+    auto cascade = has_rows ? std::exchange(table.unread_cascade, {}) : "";
     if (done->ends_table) {
         end_read();
     } else {

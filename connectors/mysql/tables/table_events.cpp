@@ -282,6 +282,7 @@ void table_events::end_difference(table_state& table) {
 }
 
 void table_events::note_difference(table_state& table, std::string reason, bool has_extra_rows) {
+    table.has_unread_difference = true;
     if (!table.topic.difference.empty() && (table.topic.has_extra_rows || !has_extra_rows)) return;
     task_.host.warn("table " + table.name.text() + " " + reason);
     table.topic.difference = std::move(reason);
