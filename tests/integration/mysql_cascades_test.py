@@ -193,6 +193,30 @@ def a_keyless_read_does_not_outlast_a_cascade(shop):
     shop.equal("children")
 
 
+@scenario
+@only_on("mariadb", "8.0", "8.4")
+def a_paused_request_hides_no_cascade(shop):
+    def request(table, *flags):
+        done = weir("snapshot", "shop", table, "--no-wait", *flags, "--file", shop.weir.file)
+        assert done.returncode == 0, done
+    shop.source(FAMILY + f"""create table many(id int primary key);
+        insert into many select g from {numbers(500)}""")
+    shop.capture = {"snapshot.chunk_rows": 100, "snapshot.filter": {"shop.many": GATE}}
+    shop.start_copy("children", "many")
+    shop.source("delete from parents where id = 1; do get_lock('gate', 60)")
+    shop.reports("belongs")
+    request("shop.many")
+    shop.await_events("many", 700)
+    request("shop.children")
+    request("shop.children", "--action", "pause")
+    shop.source("do release_lock('gate')")
+    request("shop.children")
+    shop.equal("children")
+    shop.until(lambda: not shop.source_problems(), "the problem ends")
+    shop.source("delete from parents where id = 2")
+    shop.reports("belongs")
+
+
 def last_position(shop, table):
     records = read_to_end(shop.weir.address, "connect-offsets", 1, fetch_wait_max_ms=10)
     values = [each.value() for each in records if table.encode() in each.key()]

@@ -98,4 +98,17 @@ def each_function_of_the_manual_works_in_a_condition(shop):
     assert shop.ids("t") == [1, 1]
 
 
+@scenario
+def a_swap_under_a_filter_is_a_problem(shop):
+    shop.source("create table items(id int primary key); insert into items values (1)")
+    shop.capture = {"snapshot.filter": {"shop.items": "id <= 1"}}
+    shop.start_copy("items")
+    shop.apply("items", "insert into items values (9)")
+    shop.source("""create table _items_old like items; insert into _items_old select * from items;
+        rename table items to _items_del, _items_old to items""")
+    shop.reports("shop.items", "snapshot.filter")
+    shop.source("drop table items; create table items(id int primary key)")
+    shop.until(lambda: not shop.source_problems(), "the new table has no problem")
+
+
 main()

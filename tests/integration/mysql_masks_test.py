@@ -782,4 +782,14 @@ def the_position_lacks_a_hidden_default(shop):
     assert len(shop.events("users")) == 2 and not shop.source_problems()
 
 
+@scenario
+def a_truncate_does_not_end_the_problem_of_a_guessed_rule(shop):
+    start_masked(shop)
+    shop.source("""set sql_log_bin = 0; alter table users drop email, add city text;
+        set sql_log_bin = 1; insert into users values (2, 'Oslo'); truncate users""")
+    shop.settle()
+    shop.restart()
+    shop.reports("also hides the new ones", "city")
+
+
 main()

@@ -256,7 +256,8 @@ bool backfill::is_outdated(const table_definition& definition) const {
     if (table.reads.front().kind == read_kind::definition) return false;
     const bool has_cascade = !table.unread_cascade.empty();
     // The truncate event before the rows would end the difference.
-    const bool has_difference = table.has_unread_difference && !is_open_;
+    const bool has_difference = table.has_unread_difference && !is_open_ &&
+                                with_.task.settings.events.format == cdc::event_format::exact;
     if (definition.key.empty()) return has_cascade || has_difference || !job_->window.empty();
     // Steady cascades must not keep the read from beginning, so end_chunk() follows them instead.
     constexpr int restarts_max = 3;

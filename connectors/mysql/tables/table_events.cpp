@@ -76,11 +76,10 @@ void table_events::adopt(table_state& table, const table_definition& definition,
         follow_change(table, definition);
     }
     if (const auto guesses = inherit_rules(table, definition); !guesses.empty())
-        note_difference(table,
-                        "has lost a hidden column without a statement in the binlog, so its rule "
-                        "also hides the new ones (" +
-                            guesses + "); remove that rule if it is obsolete",
-                        true);
+        task_.note_doubt("table " + table.name.text() +
+                         " has lost a hidden column without a statement in the binlog, so its rule "
+                         "also hides the new ones (" +
+                         guesses + "); remove that rule if it is obsolete");
     if (const auto names = unexpected_columns(table, definition); !names.empty())
         note_unknown_origin(
             table,
@@ -302,6 +301,7 @@ void table_events::note_unknown_origin(const table_state& table, std::string_vie
 
 void table_events::renew(table_state& table, read_kind read) {
     const auto& settings = task_.settings;
+    if (settings.snapshot.reads(table.name)) note_skipped_rows(table);
     if (settings.events.format == cdc::event_format::exact) {
         // Also if it is empty: without a truncate event, a sink takes the new id for a second
         // table.
@@ -324,6 +324,7 @@ void table_events::renew(table_state& table, read_kind read) {
                        .has_changes = topic.has_changes,
                        .was_truncated = topic.was_truncated,
                        .destinations = topic.destinations,
+                       .has_skipped_rows = topic.has_skipped_rows && read != read_kind::initial,
                        .had_key = topic.had_key,
                        .difference = topic.difference,
                        .has_extra_rows = topic.has_extra_rows},
