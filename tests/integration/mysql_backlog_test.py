@@ -1,5 +1,6 @@
 """Goal: the source follows tables and keys by the statements in a backlog, although the catalog no
 longer shows them. Method: stop Weir, migrate, and compare the copy with the server."""
+import json
 import threading
 
 from mysql_pipeline import FAMILY, GATE, ITEMS, SWAP, main, mysql_only, only_on
@@ -477,6 +478,36 @@ def a_backlog_is_committed_in_parts(shop):
     records = read_to_end(shop.weir.address, "connect-offsets", 1, fetch_wait_max_ms=10)
     assert sum(b"binlog" in each.key() for each in records) > 10
     assert len(shop.events("items", "c")) == 10_000
+
+
+@scenario
+def a_request_ahead_of_the_stream_shows_no_hidden_value(shop):
+    shop.source("""create table users(id int primary key, email text);
+        insert into users values (1, 'private');
+        create table signals(id varchar(42) primary key, type varchar(32), data text)""")
+    shop.capture = {"columns.mask": ["shop.users.email"], "signal.data.collection": "shop.signals"}
+    data = json.dumps({"data-collections": ["shop.backup"]})
+    shop.after_backlog(f"""insert into signals values ('a', 'execute-snapshot', '{data}');
+        create table if not exists backup like users; insert into backup select * from users""")
+    shop.expect("select id, email from shop.backup", (1, "****"))
+    assert "private" not in str(shop.events("backup"))
+
+
+@scenario
+def a_condition_waits_for_the_definition_of_its_table(shop):
+    shop.source("create table signals(id varchar(42) primary key, type varchar(32), data text)")
+    shop.capture = {"signal.data.collection": "shop.signals", "snapshot.mode": "no_data"}
+    shop.run()
+    shop.until(lambda: "streaming from" in shop.weir.log(), "the source has a position")
+    shop.settle()
+    shop.weir.stop()
+    data = json.dumps({"data-collections": ["shop.items"], "additional-conditions": [
+        {"data-collection": "shop.items", "filter": "n = 20"}]})
+    shop.source(f"""set sql_log_bin = 0; {ITEMS} set sql_log_bin = 1;
+        insert into signals values ('a', 'execute-snapshot', '{data}')""")
+    shop.run()
+    shop.await_events("items", 1)
+    shop.until(lambda: shop.ids("items") == [2], "the matching row")
 
 
 main()

@@ -3,7 +3,7 @@ stay in UTC. Method: read tables from a server whose zone has daylight saving ti
 import os
 from unittest import mock
 
-from mysql_pipeline import main, numbers
+from mysql_pipeline import GATE, ITEMS, main, numbers
 from pipeline_process import weir
 from sync_pair import scenario
 
@@ -109,6 +109,24 @@ def a_swap_under_a_filter_is_a_problem(shop):
     shop.reports("shop.items", "snapshot.filter")
     shop.source("drop table items; create table items(id int primary key)")
     shop.until(lambda: not shop.source_problems(), "the new table has no problem")
+
+
+@scenario
+def a_failed_request_leaves_no_dropped_column(shop):
+    shop.source(ITEMS + f"""create table big(id int primary key);
+        insert into big select g from {numbers(500)}""")
+    shop.capture = {"snapshot.chunk_rows": 100, "snapshot.filter": {"shop.big": GATE}}
+    shop.start_copy("items", "big", **{"schema.evolution": "mirror"})
+    shop.source("do get_lock('gate', 60)")
+    flags = "--no-wait", "--file", shop.weir.file
+    assert weir("snapshot", "shop", "shop.big", *flags).returncode == 0
+    shop.await_events("big", 700)
+    assert weir("snapshot", "shop", "shop.items", "--where", "n > 0", *flags).returncode == 0
+    shop.source("alter table items drop n")
+    shop.settle()
+    shop.source("do release_lock('gate')")
+    shop.expect("select column_name from information_schema.columns where table_name = 'items'",
+                "id", "s")
 
 
 main()

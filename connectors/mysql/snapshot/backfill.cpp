@@ -174,6 +174,9 @@ bool backfill::start_next() {
 
 void backfill::start(table_state& table) {
     auto& task = with_.task;
+    // A condition is checked against the columns and their rules.
+    if (!table.reads.front().condition.empty() && !table.definition)
+        table.reads.insert(table.reads.begin(), {read_kind::definition});
     auto& read = table.reads.front();
     if (read.truncates) {
         if (read.is_required())
@@ -244,7 +247,8 @@ void backfill::fail_job(const error& failure) {
     if (!table.reads.front().condition.empty() && is_error_of_condition(failure)) {
         with_.history.end(table.name, table.reads.front(), failure.text);
         table.reads.erase(table.reads.begin());
-        return with_.task.tables.note_status(table);
+        // The request may have taken the place of such a read.
+        return with_.task.tables.add_read(table, {read_kind::definition});
     }
     progress.error = text;
     progress.retry_us = with_.task.now_us + retry_us;

@@ -4,7 +4,7 @@
 
 #include "connect/cdc/events/record_key.hpp"
 #include "connect/cdc/requests/selection.hpp"
-#include "connectors/mysql/tables/definition.hpp"
+#include "connectors/mysql/server/catalog.hpp"
 
 namespace weir::connectors::mysql {
 namespace {
@@ -36,21 +36,19 @@ std::expected<pending_read, std::string> read_requests::plan_read(table_state& t
         return std::unexpected(name + " has too many waiting reads; wait for them");
     const auto& options = task_.settings.events;
     const bool is_exact = options.format == cdc::event_format::exact;
-    if (!table.definition) {
+    // The catalog may be ahead of the stream, so its definition must not become the table's.
+    table_state known = {
+        .name = table.name, .id = table.id, .definition = table.definition, .rules = table.rules};
+    if (!known.definition) {
         auto now = describe_table(*task_.server, table.name);
         if (!now || now->definition.columns.empty())
             return std::unexpected(name + " cannot be read" + (now ? "" : ": " + now.error().text));
-        // It is only for the condition, so no table map may rely on it.
-        table.definition = std::move(now->definition);
-        for (auto& each : table.definition->columns)
-            each.initial.reset();  // A rule may hide it.
-        table.note_unknown_change();
-        number_columns(table, *table.definition);
+        known.definition = std::move(now->definition);
     }
-    const auto relation = events_.describe(table);
+    const auto relation = events_.describe(known);
     const bool needs_key = is_exact ? !condition.empty() : !accepts_duplicates;
     if (needs_key &&
-        (is_exact ? table.definition->key.empty() : record_key(relation, options).empty()))
+        (is_exact ? known.definition->key.empty() : record_key(relation, options).empty()))
         return std::unexpected(name +
                                " has no key, so its rows would be duplicated; add a primary key, "
                                "or use format = \"exact\" and no condition");

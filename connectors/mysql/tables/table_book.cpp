@@ -90,7 +90,8 @@ void table_book::add_read(table_state& table, pending_read read) {
     // The first read may be under way.
     const auto is_same = [&](const pending_read& each) {
         return &each != reads.data() && each.kind == read.kind &&
-               each.condition == read.condition && each.after.empty();
+               each.condition == read.condition && each.after.empty() &&
+               (each.truncates || !read.truncates);
     };
     if (std::ranges::any_of(reads, is_same)) return note_status(table);
     const auto at = is_runnable(read) ? std::ranges::find_if_not(reads, is_runnable) : reads.end();
