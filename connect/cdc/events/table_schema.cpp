@@ -41,6 +41,11 @@ const weir_schema* with_fill_digits(const weir_schema& envelope, const std::stri
 
 }  // namespace
 
+bool column_plan::shows_default(const event_options& options) const {
+    return change == nullptr || change->is == column_change::kind::none ||
+           options.hides_like_debezium();
+}
+
 bool column_plan::may_merge_values() const {
     using enum column_change::kind;
     if (change == nullptr || !can_truncate(with)) return false;
@@ -161,7 +166,7 @@ const weir_schema* table_schema::field_schema(const column_plan& of, bool known)
     const auto* const change = of.change;
     schema_change made{.optional = !known || !of.required};
     const bool changed = change != nullptr && change->is != column_change::kind::none;
-    if (known && (!changed || with_.options.hides_like_debezium())) {
+    if (known && of.shows_default(with_.options)) {
         const auto& column = of_.columns[of.index];
         const bool is_as_debezium =
             with_.options.has_debezium_defaults && with_.options.format != event_format::exact;

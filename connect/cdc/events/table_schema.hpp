@@ -36,6 +36,8 @@ struct column_plan {
 
     // Whether its rule can give different values the same text.
     bool may_merge_values() const;
+    // Whether schemas may have the column's default, which its rule could otherwise hide.
+    bool shows_default(const event_options& options) const;
 };
 
 inline bool can_truncate(const codec& with) {

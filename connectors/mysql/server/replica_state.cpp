@@ -195,7 +195,7 @@ result<bool> is_read_only(session& server) {
     if (rows->front()[0] != "0" && rows->front()[0] != "OFF") return true;
     replica_state galera;
     if (auto read = read_galera_facts(server, galera); !read) return pass(read);
-    return !galera.fault.empty();
+    return galera.is_cut_off;
 }
 
 }  // namespace weir::connectors::mysql

@@ -98,16 +98,11 @@ std::string key_rule_text(const cdc::column_plan& plan, bool has_schema) {
     return change_text(*plan.change) + (is_cut ? ' ' + std::to_string(plan.length) : "");
 }
 
-bool shows_default(const cdc::column_plan* plan, const cdc::event_options& options) {
-    return plan != nullptr && (plan->change == nullptr || options.hides_like_debezium() ||
-                               plan->change->is == cdc::column_change::kind::none);
-}
-
 // What a column contributes to the schema of a key.
 std::string schema_text(const cdc::column& column, const cdc::column_plan& plan,
                         const cdc::event_options& options) {
     auto out = ' ' + std::to_string(plan.with.schema->type) + ' ';
-    if (shows_default(&plan, options)) out += column.initial.value_or("");
+    if (plan.shows_default(options)) out += column.initial.value_or("");
     for (const auto& each :
          std::span(plan.with.schema->parameters, plan.with.schema->parameter_count))
         out.append(" ").append(each.value.data, each.value.size);
@@ -268,9 +263,12 @@ std::vector<std::size_t> hidden_defaults(const cdc::relation& table,
                                          const cdc::table_schema& schema,
                                          const cdc::event_options& options) {
     std::vector<std::size_t> out;
+    const auto is_shown = [&](const cdc::column_plan* plan) {
+        return plan != nullptr && plan->shows_default(options);
+    };
     for (std::size_t index = 0; index < table.columns.size(); ++index) {
-        if (!shows_default(find_plan(schema.key(), index), options) &&
-            !shows_default(find_plan(schema.rows().columns, index), options))
+        if (!is_shown(find_plan(schema.key(), index)) &&
+            !is_shown(find_plan(schema.rows().columns, index)))
             out.push_back(index);
     }
     return out;

@@ -147,8 +147,9 @@ struct table_state {
     // The others are not stored.
     std::shared_ptr<const cdc::relation> relation = {};  // of `definition`; null after DDL
     std::vector<std::uint16_t> record_key = {};          // of that relation
-    std::uint64_t epoch = 0;             // grows when a running read must begin again
-    std::string unread_cascade = {};     // the text of one that the running read may not have seen
+    std::uint64_t epoch = 0;  // grows when a running read must begin again
+    // Describes a cascade that may have outdated the chunks which are read but not delivered.
+    std::string unread_cascade = {};
     bool has_unread_difference = false;  // the running read may not correct it
     std::string written_definition = {};
     std::vector<std::size_t> required_dates = {};   // columns whose NOT NULL the definition has
