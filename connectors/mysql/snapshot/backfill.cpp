@@ -209,8 +209,7 @@ void backfill::start(table_state& table) {
         const auto sql =
             condition_sql(read.condition, task.writer->schema_of(with_.events.describe(table)),
                           task.settings.events.columns);
-        constexpr unsigned syntax_error = 1064;
-        if (!sql) return fail_job({sql.error(), error_kind::permanent, syntax_error});
+        if (!sql) return fail_request(sql.error());
         next.condition = next.condition.empty() ? *sql : *sql + " AND (" + next.condition + "\n)";
     }
     reader_.start(std::move(next));
@@ -241,18 +240,24 @@ void backfill::fail_job(const error& failure) {
     auto& progress = with_.history.tables[table.name];
     constexpr int quick_retries_max = 10;
     if (may_follow_ddl(failure) && progress.restarts < quick_retries_max) return restart_job();
+    if (!table.reads.front().condition.empty() && is_error_of_condition(failure))
+        return fail_request(failure.text);
     const auto text = "cannot read table " + table.name.text() + ": " + failure.text;
     if (progress.error != text) with_.task.host.warn(text);
     drop_job();
-    if (!table.reads.front().condition.empty() && is_error_of_condition(failure)) {
-        with_.history.end(table.name, table.reads.front(), failure.text);
-        table.reads.erase(table.reads.begin());
-        // The request may have taken the place of such a read.
-        return with_.task.tables.add_read(table, {read_kind::definition});
-    }
     progress.error = text;
     progress.retry_us = with_.task.now_us + retry_us;
     ++with_.history.version;
+}
+
+void backfill::fail_request(const std::string& reason) {
+    auto& table = *job_->table;
+    with_.task.host.warn("cannot read table " + table.name.text() + ": " + reason);
+    drop_job();
+    with_.history.end(table.name, table.reads.front(), reason);
+    table.reads.erase(table.reads.begin());
+    // The request may have taken the place of such a read.
+    with_.task.tables.add_read(table, {read_kind::definition});
 }
 
 bool backfill::is_outdated(const table_definition& definition) const {
@@ -302,9 +307,13 @@ bool backfill::begin_chunk() {
     const auto& read = table.reads.front();
     const bool begins_table = !job_->has_rows && !is_open_ && read.kind != read_kind::definition &&
                               read.condition.empty();
-    if (begins_table && definition.key.empty() &&
-        task.settings.events.format == cdc::event_format::exact)
-        with_.events.truncate(table);
+    const bool needs_truncate =
+        definition.key.empty() && task.settings.events.format == cdc::event_format::exact;
+    if (needs_truncate && !read.condition.empty()) {
+        fail_request("it has lost its key, so a read with a condition would duplicate rows");
+        return false;
+    }
+    if (needs_truncate && begins_table) with_.events.truncate(table);
     const bool ends_difference = !table.topic.has_extra_rows && !table.has_unread_difference &&
                                  table.lossy_count == job_->lossy_count;
     if (begins_table && !table.topic.difference.empty() && ends_difference) {

@@ -54,6 +54,8 @@ class backfill {
     void drop_job();
     void restart_job();
     void fail_job(const error& failure);
+    // Ends the job and its request, which another attempt would not help.
+    void fail_request(const std::string& reason);
     bool is_outdated(const table_definition& definition) const;
     bool begin_chunk();
     void write_rows();

@@ -247,6 +247,7 @@ tree reads_of(const table_state& table) {
                           {"where", each.condition},
                           {"after", hides_key(table) ? tree::array() : tree::array_of(each.after)},
                           {"truncates", each.truncates},
+                          {"was_paused", each.was_paused},
                           {"added_at", each.added_at ? json_of(*each.added_at) : tree()}}));
     return reads;
 }
@@ -275,6 +276,7 @@ bool read_reads(const tree& list, std::vector<pending_read>& into) {
         if (kind.size() != 1 || !std::string_view("dsrip").contains(kind)) return false;
         into.push_back({static_cast<read_kind>(kind.front()), std::string(each["where"].string()),
                         texts_of(each["after"]), each["truncates"].is_true()});
+        into.back().was_paused = each["was_paused"].is_true();
         if (!read_point(each["added_at"], into.back().added_at)) return false;
         if (!std::ranges::all_of(into.back().after, is_literal)) return false;
     }

@@ -82,8 +82,9 @@ void read_requests::control(table_state& table, cdc::queue_action action,
             history_.end(table.name, each, "it was stopped on request");
         else
             each.kind = action == pause ? read_kind::paused : read_kind::requested;
-        if (action == pause && each.condition.empty())
-            history_.tables[table.name].is_unfinished = true;
+        if (action != pause || !each.condition.empty()) continue;
+        each.was_paused = !each.after.empty();
+        history_.tables[table.name].is_unfinished = true;
     }
     if (action == stop) std::erase_if(table.reads, applies);
     if (changed.size() > count) task_.tables.add_read(table, {read_kind::definition});

@@ -73,8 +73,10 @@ void table_book::add_read(table_state& table, pending_read read) {
         return interrupt(table);
     }
     has_new_load_ = true;
-    std::erase_if(reads,
-                  [](const pending_read& each) { return each.kind == read_kind::definition; });
+    // The result of a running read of the definition must not pass for that of the next read.
+    if (std::erase_if(reads, [](const auto& each) { return each.kind == read_kind::definition; }) >
+        0)
+        ++table.epoch;
     if (read.is_required()) {
         // It replaces an unfinished one, whose rows may be outdated.
         if (!reads.empty() && reads.front().is_required()) {

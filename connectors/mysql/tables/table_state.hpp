@@ -27,6 +27,7 @@ struct pending_read {
     bool truncates = false;               // a truncate event is due before it
     // The table was added at this point, so the read replaces its earlier changes.
     std::optional<binlog_point> added_at = {};
+    bool was_paused = false;  // after some rows, which its readers may have lost meanwhile
 
     // Whether `weir snapshot` and the console show it.
     bool is_listed() const { return kind != read_kind::definition && kind != read_kind::initial; }
