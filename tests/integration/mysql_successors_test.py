@@ -36,7 +36,7 @@ def reports_divergence(shop):
                  "may lack changes" if shop.server.is_mariadb else "shop.items may have outdated")
 
 
-def move_name_late(shop, has_own_write, has_backlog=False):
+def move_name_late(shop, has_own_write, has_backlog=False, first_write="do 0"):
     """The source reads the successor's first change through the former primary."""
     primary, replica = create_pair(shop)
     proxy = start_behind_proxy(shop)
@@ -44,6 +44,7 @@ def move_name_late(shop, has_own_write, has_backlog=False):
     if has_backlog:
         shop.weir.stop()
     replica.catch_up(primary)
+    replica.sql(first_write)
     if has_own_write:
         diverge(shop, replica)
     switch_over(primary, replica)
@@ -247,6 +248,14 @@ def a_detached_replica_is_a_problem_until_its_promotion(shop):
     shop.reports("no longer a replica")
     replica.sql("set global read_only = 0")
     shop.until(lambda: not shop.source_problems(), "the problem ends")
+
+
+@scenario
+@only_on("mariadb")
+def another_domain_hides_no_own_write_of_the_successor(shop):
+    move_name_late(shop, has_own_write=True,
+                   first_write="set gtid_domain_id = 5; optimize table shop.marks")
+    reports_divergence(shop)
 
 
 main()

@@ -18,14 +18,22 @@ bool keeps_rows(const statement& parsed) {
            parsed.dropped_constraints.empty() && parsed.foreign_keys.empty();
 }
 
+void note_missed(task_state& task, const gtid& missed) {
+    task.note_doubt(
+        "the topics may lack changes, because " + task.server->address().text() +
+        " had transactions before the failover that the former server lacked, such as " +
+        missed.text() + "; `weir verify` shows whether they do");
+}
+
 class order_scan {
   public:
-    order_scan(task_state& task, cdc::transaction_log& log, const gtid_set& delivered)
-        : task_(task), log_(log), delivered_(delivered) {}
-
     // With a history, it also reports the transactions that MariaDB skips.
-    result<> run(const gtid_history* history) {
-        const auto first = find_first_undelivered(history);
+    order_scan(task_state& task, cdc::transaction_log& log, const gtid_set& delivered,
+               const gtid_history* history = nullptr)
+        : task_(task), log_(log), delivered_(delivered), history_(history) {}
+
+    result<> run() {
+        const auto first = find_first_undelivered();
         if (!first) return pass(first);
         if (!*first) return {};
         for (const auto& [name, table] : task_.tables.all()) {
@@ -65,10 +73,10 @@ class order_scan {
                 {note_table, to_utf8}};
     }
 
-    result<std::optional<binlog_point>> find_first_undelivered(const gtid_history* history) {
+    result<std::optional<binlog_point>> find_first_undelivered() {
         const auto server = request({delivered_}, true);
         if (!server) return pass(server);
-        auto stream = make_stream(history);
+        auto stream = make_stream(history_);
         while (true) {
             const auto bytes = (*server)->next_event();
             if (!bytes) return pass(bytes);
@@ -129,6 +137,10 @@ class order_scan {
         if (!has_ddl && written.empty()) return;
         if (!delivered_.contains(committed.id))
             return note_undelivered(committed.id, written, has_ddl);
+        // The first undelivered transaction of one domain may precede a skipped one of another.
+        if (!missed_ && task_.facts.is_mariadb && history_ != nullptr &&
+            !history_->contains(committed.id))
+            missed_ = committed.id;
         if (!reordered_ddl_) reordered_ddl_ = has_ddl && !late_ddl_ ? first_late_ : late_ddl_;
         overtaken_.merge(cascaded_);
         for (const auto& each : written) {
@@ -160,6 +172,7 @@ class order_scan {
     }
 
     void report() {
+        if (missed_) note_missed(task_, *missed_);
         if (reordered_ddl_)
             note_doubt("any topic", *reordered_ddl_, "out of order with a change of a schema");
         for (const auto& name : overtaken_) {
@@ -173,6 +186,8 @@ class order_scan {
     task_state& task_;
     cdc::transaction_log& log_;
     const gtid_set& delivered_;
+    const gtid_history* history_;
+    std::optional<gtid> missed_;              // the first that only seems to be delivered
     std::set<table_name> written_;            // by the current transaction
     std::map<table_name, gtid> undelivered_;  // with the first such transaction
     std::set<table_name> overtaken_;          // a delivered one has followed
@@ -198,21 +213,16 @@ result<> report_late_changes(task_state& task, cdc::transaction_log& log) {
         return each.server_id == task.facts.server_id;
     };
     for (const auto& each : stored.handovers | std::views::filter(is_to_here)) {
-        if (auto done = order_scan(task, log, each.gtids).run(&each.history); can_retry(done))
+        if (auto done = order_scan(task, log, each.gtids, &each.history).run(); can_retry(done))
             return done;
     }
     std::erase_if(stored.handovers, is_to_here);
-    const auto done = order_scan(task, log, stored.reached->gtids).run(nullptr);
+    const auto done = order_scan(task, log, stored.reached->gtids).run();
     return can_retry(done) ? done : result<>();
 }
 
 void report_missed(task_state& task, assembler& stream) {
-    const auto missed = stream.take_missed();
-    if (!missed) return;
-    task.note_doubt(
-        "the topics may lack changes, because " + task.server->address().text() +
-        " had transactions before the failover that the former server lacked, such as " +
-        missed->text() + "; `weir verify` shows whether they do");
+    if (const auto missed = stream.take_missed()) note_missed(task, *missed);
 }
 
 void note_handover(task_state& task, const assembler& stream) {
