@@ -293,4 +293,32 @@ def a_later_mask_misses_the_names_that_the_backlog_removes(shop):
     assert "shop.items" not in shop.source_problems()
 
 
+def mask_after_exclusion(shop, table):
+    shop.settle()
+    shop.capture = {"tables": ["shop.*", f"!shop.{table}"]}
+    shop.restart()
+    shop.settle()
+    shop.capture = {"columns.mask": [f"shop.{table}.s"]}
+    shop.restart()
+
+
+@scenario
+def a_returning_tables_mask_reports_its_former_name(shop):
+    shop.source(ITEMS)
+    shop.start_copy("items")
+    shop.source("rename table items to goods")
+    shop.equal("goods")
+    mask_after_exclusion(shop, "goods")
+    shop.reports("shop.goods", "under a former name")
+
+
+@scenario
+def a_returning_tables_mask_reports_the_rows_of_a_sink(shop):
+    shop.source(ITEMS)
+    shop.start_copy("items", **{"delete.enabled": False, "truncate.enabled": False})
+    shop.source("delete from items where id = 1")
+    mask_after_exclusion(shop, "items")
+    shop.until(lambda: "clear" in shop.weir.page("/health"), "the sink reports its rows")
+
+
 main()

@@ -479,6 +479,7 @@ void opening::survey() {
         table.rows_estimate = each.rows_estimate;
         follow_server_change(table, each);
         if (table.is_present) continue;
+        if (table.topic.has_any_records()) events_.masks().follow_options(table);
         const bool reads = !is_takeover && settings.snapshot.reads(each.name);
         if (!reads && !is_takeover && !starts_over_ && table.topic.has_records &&
             !table.is_dropped) {
