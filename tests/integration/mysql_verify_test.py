@@ -116,11 +116,13 @@ def cutover_names_columns_that_the_copy_treats_differently(shop):
     exact = "utf8mb4_nopad_bin" if shop.server.is_mariadb else "utf8mb4_0900_bin"
     shop.source(f"""create table t(id int primary key, n int unsigned, z int(4) zerofill,
         padded varchar(9) collate utf8mb4_bin, caseless text collate utf8mb4_general_ci,
-        exact varchar(9) collate {exact}, bytes varbinary(9))""")
+        exact varchar(9) collate {exact}, bytes varbinary(9), price double(8, 2), ratio double,
+        hidden int invisible)""")
     shop.start_copy("t")
     text = verb(shop, "cutover", 0)
     for each in ("accents, when it compares caseless;", "spaces when it compares padded, caseless;",
-                 "rejects negative numbers in n, z;"):
+                 "rejects negative numbers in n, z;", "decimal places in price;",
+                 "without column names skip hidden;"):
         assert each in text, (each, text)
 
 
@@ -500,6 +502,30 @@ def cutover_refuses_defaults_of_labels_that_are_no_text(shop):
     shop.start_copy("t")
     text = verb(shop, "cutover", 1)
     assert all(f"column {each} lacks the source's default" in text for each in ("first", "zero"))
+
+
+@full_scenario
+def cutover_sets_no_sequence_back(shop):
+    shop.source("""create table a(id int auto_increment primary key); create table b like a;
+        create table c like a; insert into a values (1), (5000); insert into b values (1);
+        insert into c values (1)""")
+    shop.target("""create schema shop; create sequence shop."All ids";
+        create table shop.a(id int primary key default nextval('shop."All ids"'));
+        create table shop.b(like shop.a including all)""")
+    shop.start_copy("a", "b", "c")
+    verb(shop, "cutover", 0)
+    shop.target("alter table shop.c alter id restart with 1000000")
+    verb(shop, "cutover", 0)
+    for table, expected in ("a", 5001), ("c", 1000000):
+        assert shop.target(f"insert into shop.{table} default values returning id") == [(expected,)]
+
+
+@full_scenario
+def cutover_cannot_see_the_writers_of_skipped_operations(shop):
+    shop.source(ITEMS)
+    shop.capture = {"skipped.operations": "u"}
+    shop.start_copy("items")
+    assert "shop.items: incomplete: skipped.operations" in verb(shop, "cutover", 2)
 
 
 main()

@@ -96,6 +96,9 @@ constexpr column_trait column_traits[] = {
     {"RIGHT(COLLATION_NAME, 6) = '_ai_cs'", "ignores accents when it compares"},
     {"COLLATION_NAME NOT REGEXP '_0900_|nopad'", "ignores trailing spaces when it compares"},
     {"COLUMN_TYPE REGEXP ' unsigned( zerofill)?$'", "rejects negative numbers in"},
+    {"DATA_TYPE IN ('float', 'double') AND NUMERIC_SCALE IS NOT NULL",
+     "rounds to fixed decimal places in"},
+    {"EXTRA LIKE '%INVISIBLE%'", "lets SELECT * and an INSERT without column names skip"},
 };
 
 result<> list_column_traits(session& server, const table_name& name, base::json::value& into) {
@@ -158,6 +161,12 @@ result<base::json::value> survey_server(session& server, const std::vector<table
     remarks.push_back(
         "in a session without a strict sql_mode, the source clips values and gives an omitted NOT "
         "NULL column a zero or empty value; Postgres does neither");
+    remarks.push_back(
+        "the source replaces 0 or NULL in an AUTO_INCREMENT column with the next number; Postgres "
+        "does not");
+    if (server.is_mariadb())
+        remarks.push_back(
+            "the source cuts off the digits of a second that a column lacks; Postgres rounds");
     const auto writer = find_writer(server, copied);
     if (!writer) return pass(writer);
     if (auto listed = copied.empty() ? result<>() : list_uncopied(server, copied, remarks); !listed)

@@ -58,6 +58,9 @@ class outliner {
         cdc::apply_steps(path_.sink_steps, records);
         if (!records.excluded.empty())
             notes_.push_back("the options leave out " + base::join(records.excluded, ", "));
+        // A cutover notices writers by their records.
+        if (events_.skipped.find_first_of("cud") != std::string::npos)
+            notes_.emplace_back("skipped.operations leaves out changes");
         for (const auto& each : records.fields)
             add_column(each);
         // A part of a key does not identify a row.

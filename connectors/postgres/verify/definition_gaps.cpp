@@ -298,11 +298,14 @@ class gap_finder {
 
     void add_counter(const copy_definition::column& copy, const std::string& next) {
         const auto column = connection::identifier(copy.name);
-        // Never backwards: a program may already write to the copy.
+        // Never backwards: a program may already write to the copy, or tables share the sequence.
+        const auto present =
+            copy.sequence.empty()
+                ? ""
+                : ", (SELECT last_value::numeric + is_called::int FROM " + copy.sequence + ")";
         const auto set_value = [&](const std::string& sequence) {
             return "SELECT setval(" + sequence + ", greatest(" + next + ", max(" + column +
-                   ")::numeric + 1, pg_sequence_last_value(" + sequence +
-                   ")::numeric + 1)::int8, false) FROM " + copy_.name.quoted() + ";";
+                   ")::numeric + 1" + present + ")::int8, false) FROM " + copy_.name.quoted() + ";";
         };
         const auto text = "make column " + copy.name + " count from " + next;
         if (!copy.sequence.empty()) {
