@@ -375,6 +375,10 @@ def a_chosen_key_must_be_unique_and_is_followed(shop):
     shop.source(ITEMS)
     shop.capture = {"message.key.columns": "shop.items,shop.marks:id"}
     assert "does not apply to shop.marks" in shop.check(shop.text(), "--connect")[1]
+    shop.capture = {"message.key.columns": "shop.items|shop.marks:id"}
+    assert "only one side of its |" in shop.check(shop.text(), "--connect")[1]
+    shop.capture = {"message.key.columns": "shop.(items|marks):i[d|]"}
+    assert "only one side" not in shop.check(shop.text(), "--connect")[1]
     shop.capture = {"message.key.columns": "shop.items:n;shop.items:absent"}
     assert "absent" in shop.check(shop.text(), "--connect")[1]
     shop.start_copy("items")

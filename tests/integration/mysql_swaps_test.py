@@ -455,4 +455,16 @@ def a_swap_gives_a_new_json_column_an_invalid_default(shop):
     assert not shop.source("select * from items")
 
 
+@scenario
+def only_an_inclusion_that_names_a_helper_table_captures_it(shop):
+    shop.source(ITEMS + """create table _a_old like items; insert into _a_old select * from items;
+        create table _b_old like items; insert into _b_old select * from items""")
+    for tables in ({"table.include.list": "shop.(.*|_a_old)"},
+                   {"tables": ["shop.*", "shop._a_old", "!other._b_old"]}):
+        shop.capture = tables
+        shop.start_copy("_a_old", "items")
+        assert shop.target("select to_regclass('shop._b_old')") == [(None,)]
+        shop.weir.stop()
+
+
 main()

@@ -65,6 +65,23 @@ lost_value read_lost_value(const sdk::settings& from) {
     return refuses ? lost_value::refuse : lost_value::warn;
 }
 
+// Whether a regular expression has a | outside parentheses and brackets.
+bool has_bare_alternative(std::string_view expression) {
+    int depth = 0;
+    bool is_in_brackets = false;
+    bool is_escaped = false;
+    for (const char each : expression) {
+        if (std::exchange(is_escaped, false)) continue;
+        is_escaped = each == '\\';
+        if (each == '[' || each == ']') is_in_brackets = each == '[';
+        if (is_in_brackets) continue;
+        if (each == '(') ++depth;
+        if (each == ')') --depth;
+        if (each == '|' && depth == 0) return true;
+    }
+    return false;
+}
+
 }  // namespace
 
 bool option_reader::both(std::string_view ours, std::string_view theirs,
@@ -288,6 +305,10 @@ void option_reader::read_keys(std::vector<key_rule>& to) const {
             rule.flaw = "the rule for " + table.front() + " does not apply to " + table[1] +
                         "; write one rule for each table, with semicolons between them, and \\, "
                         "for a comma in a pattern";
+        else if (has_bare_alternative(one))
+            rule.flaw = "the rule " + std::string(base::trim(one, " ")) +
+                        " applies to only one "
+                        "side of its |; put the alternatives in parentheses";
         for (const auto& each : names) {
             auto column = pattern("message.key.columns", rule.table.text() + "." + each,
                                   language::regular_expression);

@@ -246,7 +246,8 @@ bool source_settings::captures(const table_name& name) const {
         return false;
     return !is_helper_table(name.table) ||
            std::ranges::any_of(tables.entries(), [&](const auto& each) {
-               return each.pattern.text().ends_with("." + name.table);
+               return !each.exclude && each.pattern.text().contains(name.table) &&
+                      each.matches(name.database, name.table);
            });
 }
 
