@@ -57,18 +57,20 @@ json definition_json(const table_ledger& ledger) {
                                     {"array", source.is_array},
                                     {"exact", source.is_exact}}));
     }
-    return json::object({{"version", definition_version},
-                         {"owns_rows", ledger.owns_rows},
-                         {"copy", ledger.is_copy},
-                         {"origins", by_id_json(ledger.origins)},
-                         {"absent", json::array_of(ledger.absent_fields)},
-                         {"written", by_id_json(ledger.written)},
-                         {"unwritten", properties_json(ledger.unwritten)},
-                         {"key", std::move(key)},
-                         {"partition_by", ledger.partition_by},
-                         {"numeric", ledger.numeric},
-                         {"siblings", names_json(ledger.siblings)},
-                         {"problem_ms", ledger.problem_ms}});
+    auto out = json::object({{"version", definition_version},
+                             {"owns_rows", ledger.owns_rows},
+                             {"copy", ledger.is_copy},
+                             {"origins", by_id_json(ledger.origins)},
+                             {"absent", json::array_of(ledger.absent_fields)},
+                             {"written", by_id_json(ledger.written)},
+                             {"unwritten", properties_json(ledger.unwritten)},
+                             {"key", std::move(key)},
+                             {"partition_by", ledger.partition_by},
+                             {"numeric", ledger.numeric},
+                             {"siblings", names_json(ledger.siblings)},
+                             {"problem_ms", ledger.problem_ms}});
+    if (ledger.load_ms != 0) out.set("load_ms", ledger.load_ms);
+    return out;
 }
 
 result<> read_definition(const std::string& text, table_ledger& into) {
@@ -94,6 +96,7 @@ result<> read_definition(const std::string& text, table_ledger& into) {
     into.partition_by = from["partition_by"].string();
     into.numeric = from["numeric"].string();
     into.siblings = read_names(from["siblings"]);
+    into.load_ms = from["load_ms"].integer().value_or(0);
     into.problem_ms = from["problem_ms"].integer().value_or(0);
     return {};
 }
@@ -116,6 +119,14 @@ std::vector<table_name> read_names(const json& array) {
             name.space.emplace_back(level.string());
     }
     return out;
+}
+
+void table_ledger::end_load(bool is_whole) {
+    if (is_whole && problem_ms > 0 && load_ms >= problem_ms) {
+        problem.clear();
+        problem_ms = 0;
+    }
+    load_ms = 0;
 }
 
 property_map ledger_summary(const table_ledger& ledger, const std::string& run) {

@@ -42,8 +42,12 @@ struct table_ledger {
     std::vector<table_name> siblings = {};  // other tables that its topics feed
 
     std::string problem = {};
-    // Above 0: a load that begins after this time ends the problem. A truncate ends any.
+    // Above 0: a whole load that begins from this time on ends the problem. A truncate ends any.
     std::int64_t problem_ms = 0;
+    std::int64_t load_ms = 0;  // of the first row of the running load; 0 if none is running
+
+    // `is_whole` is false if the load was stopped or paused.
+    void end_load(bool is_whole);
 };
 
 json names_json(const std::vector<table_name>& names);

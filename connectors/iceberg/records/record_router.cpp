@@ -317,12 +317,10 @@ void record_router::note_headers(const input& in) {
     const auto& record = in.record;
     const auto redefined =
         record.header_count == 0 ? "" : header_text(record, data::redefined_header);
-    const bool is_loaded = row_form(record.value).op() == 'r' || redefined == data::all_rows;
-    if (is_loaded && ledger.problem_ms > 0 && record.timestamp_ms > ledger.problem_ms &&
-        !has_header(record, data::partial_load_header)) {
-        ledger.problem.clear();
-        ledger.problem_ms = 0;
-    }
+    const bool begins_load =
+        redefined == data::all_rows || (ledger.load_ms == 0 && row_form(record.value).op() == 'r');
+    if (begins_load && !has_header(record, data::partial_load_header))
+        ledger.load_ms = record.timestamp_ms;
     if (record.header_count == 0 || options_.keys == key_mode::kafka) return;
     if (has_header(record, data::keyless_load_header) && !target.is_empty())
         target.note_problem(

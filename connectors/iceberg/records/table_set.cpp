@@ -17,11 +17,17 @@ bool has_topic(const offset_map& offsets, const std::string& topic) {
 }
 
 // Before the source's first cut, the host lists the patterns of `from`.
-bool is_loading(const weir_cut& cut, const std::string& topic) {
-    const auto matches = [&](weir_text each) { return base::glob_matches(sdk::view(each), topic); };
-    return std::ranges::any_of(std::span(cut.loading, cut.loading_count), matches) ||
-           std::ranges::any_of(sdk::unfinished_topics(cut), matches);
+bool lists(std::span<const weir_text> patterns, const std::string& topic) {
+    return std::ranges::any_of(
+        patterns, [&](weir_text each) { return base::glob_matches(sdk::view(each), topic); });
 }
+
+// What a cut says about all topics of one table.
+struct feed_state {
+    bool is_loading = false;
+    bool is_unfinished = false;
+    std::set<table_name> siblings;
+};
 
 }  // namespace
 
@@ -220,11 +226,12 @@ void table_set::advance(const weir_cut& cut) {
             if (next >= 0) offsets[{topic, each.partition}] = {each.topic_id, next};
         }
     }
-    std::map<table*, std::pair<bool, std::set<table_name>>> states;
+    std::map<table*, feed_state> states;
     for (const auto& [topic, state] : topics_) {
         for (auto* fed : state.tables) {
-            auto& [loads, siblings] = states[fed];
-            loads |= is_loading(cut, topic);
+            auto& [is_loading, is_unfinished, siblings] = states[fed];
+            is_loading |= lists({cut.loading, cut.loading_count}, topic);
+            is_unfinished |= lists(sdk::unfinished_topics(cut), topic);
             // A restart must not forget a lost table before the replay has reached its records.
             if (replayed.contains(topic))
                 siblings.insert(state.lost_tables.begin(), state.lost_tables.end());
@@ -235,8 +242,9 @@ void table_set::advance(const weir_cut& cut) {
         }
     }
     for (const auto& [fed, state] : states) {
-        fed->ledger.is_loading = state.first;
-        fed->ledger.siblings.assign(state.second.begin(), state.second.end());
+        if (!state.is_loading) fed->ledger.end_load(!state.is_unfinished);
+        fed->ledger.is_loading = state.is_loading || state.is_unfinished;
+        fed->ledger.siblings.assign(state.siblings.begin(), state.siblings.end());
     }
 }
 
