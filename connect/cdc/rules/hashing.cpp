@@ -28,13 +28,14 @@ std::string serialized_head(std::size_t size) {
     return out;
 }
 
-// Java's modified UTF-8 encodes each half of a surrogate pair as a character.
+// Java's modified UTF-8 encodes each half of a surrogate pair as a character, and NUL in two bytes.
 std::string modified_utf8(std::string_view text) {
     std::string out;
     for (std::size_t at = 0; at < text.size();) {
         const bool is_pair = static_cast<unsigned char>(text[at]) >= 0xf0 && text.size() - at >= 4;
         if (!is_pair) {
-            out += text[at++];
+            out += text[at] == '\0' ? "\xc0\x80" : text.substr(at, 1);
+            ++at;
             continue;
         }
         base::for_each_utf16_unit(base::code_point(text.substr(at, 4)), [&](std::uint32_t unit) {

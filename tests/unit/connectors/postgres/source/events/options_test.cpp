@@ -197,6 +197,9 @@ TEST(hashing, has_both_of_debeziums_versions) {
               "2302374c111ea0448bccd2b1e850dae026760cfa438093b8b2d4e5e5d6de2a29");
     EXPECT_EQ(hash_text({.algorithm = "SHA-256", .salt = "Cz"}, "a😀", false),
               "eede7a7a5b2701de85dcb12bd7cac4f7484f778776188794886e93c9198b0553");
+    // Java's ObjectOutputStream writes NUL in two bytes.
+    EXPECT_EQ(hash_text(change, std::string_view("a\0", 2)),
+              "d7e71b22960ba922c91802e264fd03a499808181322c0dfbbf1e006889b0aac6");
     change.second_version = true;
     EXPECT_EQ(hash_text(change, "one"),
               "62b49780606b97c54b401ab36fbeff01fd753275e196b3d6a913f5bb6d143c5c");
