@@ -5,6 +5,7 @@ import time
 from mysql_pair import refuses_cutover
 from mysql_pipeline import ITEMS, main, only_on
 from mysql_server import execute, galera_pair
+from pipeline_process import weir
 from postgres_capture import component
 from sync_pair import EVOLVING, scenario
 
@@ -147,6 +148,29 @@ def the_gtids_of_one_node_mean_nothing_on_the_other(shop):
     other.sql("set global wsrep_gtid_mode = on; insert into shop.items(id) values (4)")
     shop.run()
     shop.stops("wsrep_gtid_mode is OFF", "on_gap")
+
+
+@scenario
+@only_on("mariadb")
+def cutover_sees_the_writes_of_another_node(shop):
+    def cutover(code, words):
+        done = weir("cutover", "copy", "--file", shop.weir.file)
+        assert done.returncode == code and words in done.stdout + done.stderr, done
+    own, other = start_on_cluster(shop, 0)
+    with other.connect("shop") as session:
+        execute(session, "begin; update items set n = 0 where id = 1")
+        cutover(2, "an open transaction has written")
+        shop.capture = {}
+        shop.restart()
+        shop.settle()
+        shop.source("""set global wsrep_provider_options = 'repl.causal_read_timeout=PT1S';
+            flush tables with read lock""")
+        execute(session, "commit")
+    cutover(2, "has yet to apply")
+    own.sql("set global wsrep_provider_options = 'repl.causal_read_timeout=PT30S'")
+    shop.source("unlock tables; set wsrep_sync_wait = 1")
+    shop.equal("items")
+    cutover(0, "only on the nodes of the cluster that dsn lists")
 
 
 main()

@@ -1,6 +1,6 @@
 """Goal: a change that the source cannot get from a successor or a replica is a gap or a problem,
 and an orderly switchover is neither. Method: change the roles and settings of two real servers."""
-from mysql_pair import create_pair, start_behind_proxy, switch_over
+from mysql_pair import create_pair, refuses_cutover, start_behind_proxy, switch_over
 from mysql_pipeline import ITEMS, main, only_on
 from node import wait_for
 from sync_pair import SECONDS, scenario
@@ -245,7 +245,7 @@ def a_detached_replica_is_a_problem_until_its_promotion(shop):
     replica.sql("stop replica; reset replica all")
     shop.reports("no longer a replica")
     shop.restart()
-    shop.reports("no longer a replica")
+    refuses_cutover(shop, "no longer a replica")
     replica.sql("set global read_only = 0")
     shop.until(lambda: not shop.source_problems(), "the problem ends")
 

@@ -12,7 +12,7 @@ from node import WEIR
 from pipeline_process import weir
 from postgres_capture import component
 from sync_edits import problem
-from sync_pair import Database, full_scenario, scenario
+from sync_pair import EVOLVING, Database, full_scenario, scenario
 
 TYPED = """create table typed(id bigint unsigned primary key, doc json, price decimal(8, 3),
         ratio float, exact double, span time(3), day date, at datetime(3), stamp timestamp(6) null,
@@ -526,6 +526,20 @@ def cutover_cannot_see_the_writers_of_skipped_operations(shop):
     shop.capture = {"skipped.operations": "u"}
     shop.start_copy("items")
     assert "shop.items: incomplete: skipped.operations" in verb(shop, "cutover", 2)
+
+
+@full_scenario
+def cutover_needs_no_snapshot_if_all_rows_are_equal(shop):
+    shop.source("create table items(id int primary key)")
+    shop.capture = {"snapshot.mode": "no_data"}
+    shop.more = shop.sink("copy", EVOLVING)
+    shop.run()
+    shop.until(lambda: "streaming from" in shop.weir.log(), "the source has a position")
+    shop.apply("items", "insert into items values (1)")
+    shop.apply("marks", "insert into marks values (1)")
+    verb(shop, "cutover", 0)
+    unlogged(shop, "insert into items values (2)")
+    assert "missing id=2" in verb(shop, "cutover", 1)
 
 
 main()

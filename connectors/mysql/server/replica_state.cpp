@@ -198,4 +198,13 @@ result<bool> is_read_only(session& server) {
     return galera.is_cut_off;
 }
 
+result<> await_galera_commits(session& server) {
+    if (auto done = server.execute("SET wsrep_sync_wait = 1"); !done) return done;
+    if (const auto read = server.query("SELECT 1"); !read)
+        return fail(server.address().text() +
+                        " has yet to apply the transactions of its cluster: " + read.error().text,
+                    error_kind::temporary);
+    return server.execute("SET wsrep_sync_wait = DEFAULT");
+}
+
 }  // namespace weir::connectors::mysql

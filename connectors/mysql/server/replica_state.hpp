@@ -26,5 +26,7 @@ result<replica_state> read_replica_state(session& server);
 result<std::string> read_filters(session& server);
 // A Galera node that has left its cluster refuses writes too.
 result<bool> is_read_only(session& server);
+// Waits until a Galera node has applied what its cluster has committed so far.
+result<> await_galera_commits(session& server);
 
 }  // namespace weir::connectors::mysql

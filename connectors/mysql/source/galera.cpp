@@ -32,12 +32,7 @@ result<std::optional<std::int64_t>> read_commit_time(session& server,
 result<> await_cluster(task_state& task) {
     if (!is_on_new_node(task)) return {};
     auto& server = *task.server;
-    if (auto done = server.execute("SET wsrep_sync_wait = 1"); !done) return done;
-    if (const auto read = server.query("SELECT 1"); !read)
-        return fail(server.address().text() +
-                        " has yet to apply the transactions of its cluster: " + read.error().text,
-                    error_kind::temporary);
-    if (auto done = server.execute("SET wsrep_sync_wait = DEFAULT"); !done) return done;
+    if (auto done = await_galera_commits(server); !done) return done;
     auto facts = read_server_facts(server);
     if (!facts) return pass(facts);
     task.facts = std::move(*facts);

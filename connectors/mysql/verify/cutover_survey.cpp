@@ -12,6 +12,7 @@ namespace weir::connectors::mysql::verify {
 namespace {
 
 constexpr unsigned lock_wait_timeout_code = 1205;
+constexpr std::chrono::seconds probe_timeout{5};
 
 // Returns a sentence, or nothing if no transaction has written to one of the tables.
 result<std::string> find_writer(session& server, const std::vector<table_name>& tables) {
@@ -37,6 +38,31 @@ result<std::string> find_writer(session& server, const std::vector<table_name>& 
     }
     if (!done) return pass(done);
     return "";
+}
+
+// In a cluster with several writable nodes, each knows only its own open transactions.
+result<std::string> find_any_writer(session& server, const connection_settings& login,
+                                    const std::vector<table_name>& tables) {
+    auto found = find_writer(server, tables);
+    for (const auto& each : login.hosts) {
+        if (!found || !found->empty()) break;
+        if (each.text() == server.address().text()) continue;
+        // refuse_rivals() has reported a refused login, and a host that is down has no writers.
+        if (const auto probe = session::open(login, each, probe_timeout);
+            !probe || is_read_only(**probe).value_or(true))
+            continue;
+        const auto other = session::open(login, each, std::chrono::seconds(0));
+        found = other ? find_writer(**other, tables) : pass(other);
+    }
+    return found;
+}
+
+result<bool> has_several_writable_nodes(session& server) {
+    const auto rows = server.query(
+        "SHOW GLOBAL VARIABLES WHERE Variable_name = 'wsrep_on' AND Value = 'ON' OR "
+        "Variable_name = 'group_replication_single_primary_mode' AND Value = 'OFF'");
+    if (!rows) return pass(rows);
+    return !rows->empty();
 }
 
 // The server lists only the objects on which the user has a privilege.
@@ -123,7 +149,7 @@ result<> list_column_traits(session& server, const table_name& name, base::json:
 
 }  // namespace
 
-result<> check_primary(session& server) {
+result<> check_primary(session& server, bool was_replica) {
     const auto replica = read_replica_state(server);
     if (!replica) return pass(replica);
     if (replica->is_cut_off) return fail(replica->fault);
@@ -131,9 +157,16 @@ result<> check_primary(session& server) {
         return fail(server.address().text() +
                     " is a replica, so it may lack changes; set dsn to its primary. If it is the "
                     "active server of a pair, run: STOP REPLICA; RESET REPLICA ALL;");
-    if (!replica->is_hidden) return {};
-    return fail("cannot see whether " + server.address().text() +
-                " is a replica; grant SLAVE MONITOR to the user");
+    if (replica->is_hidden)
+        return fail("cannot see whether " + server.address().text() +
+                    " is a replica; grant SLAVE MONITOR to the user");
+    if (!replica->galera_view.empty()) return await_galera_commits(server);
+    const auto is_unpromoted = was_replica ? is_read_only(server) : false;
+    if (!is_unpromoted) return pass(is_unpromoted);
+    if (!*is_unpromoted) return {};
+    return fail(server.address().text() +
+                " is no longer a replica but still read-only, so it may lack changes; set dsn to "
+                "its former primary");
 }
 
 result<base::json::value> survey_table(session& server, const table_name& name,
@@ -149,7 +182,8 @@ result<base::json::value> survey_table(session& server, const table_name& name,
     return out;
 }
 
-result<base::json::value> survey_server(session& server, const std::vector<table_name>& copied,
+result<base::json::value> survey_server(session& server, const connection_settings& login,
+                                        const std::vector<table_name>& copied,
                                         const std::vector<std::string>& views,
                                         std::span<const finding> patterns) {
     auto remarks = base::json::value::array();
@@ -167,7 +201,12 @@ result<base::json::value> survey_server(session& server, const std::vector<table
     if (server.is_mariadb())
         remarks.push_back(
             "the source cuts off the digits of a second that a column lacks; Postgres rounds");
-    const auto writer = find_writer(server, copied);
+    const auto is_cluster = has_several_writable_nodes(server);
+    if (!is_cluster) return pass(is_cluster);
+    if (*is_cluster)
+        remarks.push_back(
+            "open transactions are found only on the nodes of the cluster that dsn lists");
+    const auto writer = find_any_writer(server, login, copied);
     if (!writer) return pass(writer);
     if (auto listed = copied.empty() ? result<>() : list_uncopied(server, copied, remarks); !listed)
         return pass(listed);

@@ -146,7 +146,8 @@ class provided_tables final : public sdk::table_provider {
         const auto listed = list_tables(*server_);
         if (!listed) return pass(listed);
         // Column rules follow renamed tables and columns.
-        const auto stored = settings_.has_column_rules() ? read_stored() : stored_positions();
+        const auto stored =
+            settings_.has_column_rules() || is_cutover_ ? read_stored() : stored_positions();
         if (!stored) return pass(stored);
         const auto found = pattern_findings(*server_, settings_);
         if (!found) return pass(found);
@@ -154,11 +155,11 @@ class provided_tables final : public sdk::table_provider {
         hidden_tables_ = hidden == found->end() ? "" : hidden->text;
         if (is_cutover_ && !hidden_tables_.empty())
             return fail(hidden_tables_ + " Or name the wanted tables in the option tables");
-        if (auto checked = is_cutover_ ? check_primary(*server_) : result<>(); !checked)
-            return checked;
-        if (auto checked = is_cutover_ ? refuse_rivals(settings_.login, *server_) : result<>();
-            !checked)
-            return checked;
+        if (is_cutover_) {
+            auto checked = check_primary(*server_, stored->stream.was_replica);
+            if (checked) checked = refuse_rivals(settings_.login, *server_);
+            if (!checked) return checked;
+        }
         auto tables = tree::array();
         std::vector<table_name> copied;
         std::vector<std::string> topics;
@@ -183,7 +184,7 @@ class provided_tables final : public sdk::table_provider {
                               {"obstacle", "it is a view, which MySQL cannot compute"}}));
         into.set("tables", std::move(tables));
         if (!is_cutover_) return {};
-        auto survey = survey_server(*server_, copied, views, *found);
+        auto survey = survey_server(*server_, settings_.login, copied, views, *found);
         if (!survey) return pass(survey);
         into.set("cutover", std::move(*survey));
         return {};
@@ -222,7 +223,9 @@ class provided_tables final : public sdk::table_provider {
         auto notes = into["notes"];
         if (scans_.size() == 1 && !hidden_tables_.empty()) notes.push_back(hidden_tables_);
         if (!settings_.snapshot.reads(name)) {
-            notes.push_back("rows that the snapshot's options left out count as missing");
+            // A note would make a cutover incomplete, although all rows are compared.
+            if (!is_cutover_)
+                notes.push_back("rows that the snapshot's options left out count as missing");
         } else if (!settings_.snapshot.filter_of(name).empty()) {
             notes.push_back("the snapshot's filter may leave rows out");
             into.set("may_lack_rows", true);
