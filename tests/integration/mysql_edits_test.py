@@ -635,4 +635,21 @@ def the_rename_of_an_absent_column_is_no_leak(shop):
     assert not shop.source_problems()
 
 
+@scenario
+def check_names_options_that_would_have_no_effect(shop):
+    shop.source(ITEMS + """create user if not exists narrow identified by 'x';
+        grant replication slave, replication client on *.* to narrow;
+        grant select on shop.* to narrow""")
+    narrow = {"dsn": shop.server.dsn(user="narrow", password="x")}
+    for options, words in (
+            ({"topic": "{prefix}.{table_name}"}, "{table_name} is no placeholder"),
+            ({"snapshot.filter": {"items": "n > 1", "shop.items": "n < 9"}}, "has two filters"),
+            ({"snapshot.chunk_rows": 100, "incremental.snapshot.chunk.size": 200}, "chunk_rows"),
+            ({**narrow, "signal.data.collection": "`shop`.`s`"}, "table shop.s does not exist"),
+            ({**narrow, "signal.data.collection": "shpo.s"}, "cannot see whether the signal")):
+        shop.capture = options
+        found = shop.check(shop.text(), "--connect")[1]
+        assert words in found, (words, found)
+
+
 main()

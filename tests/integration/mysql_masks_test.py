@@ -585,4 +585,11 @@ def a_truncate_does_not_end_the_problem_of_a_guessed_rule(shop):
     shop.reports("also hides the new ones", "city")
 
 
+@scenario
+def a_rule_without_a_database_applies_in_all(shop):
+    shop.use_own_server().sql(f"create database crm; use crm; {USERS}")
+    start_masked(shop, tables=["shop.*", "crm.*"], **{"columns.mask": ["users.email"]})
+    shop.expect("select email from crm.users", "****")
+
+
 main()

@@ -85,6 +85,16 @@ std::string topic_of(const relation& of, const event_options& by) {
     return usual ? full_name(of, by) : topic_name(filled(by.topic, by, of), by);
 }
 
+std::string topic_pattern_flaw(const event_options& by) {
+    const auto rest = filled(by.topic, by, {});
+    const auto open = rest.find('{');
+    const auto close = rest.find('}', open);
+    if (close == rest.npos) return {};
+    return rest.substr(open, close + 1 - open) +
+           " is no placeholder, so it is the same for all tables; use {prefix}, {database}, "
+           "{schema} or {table}";
+}
+
 std::string message_topic(const event_options& by) {
     const bool is_earlier = by.form == record_form::first_release;
     return by.prefix + (is_earlier ? by.delimiter : ".") + "message";

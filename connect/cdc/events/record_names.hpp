@@ -17,6 +17,8 @@ std::string topic_name(std::string_view name, const event_options& by);
 std::string full_name(const relation& of, const event_options& by);
 // By the option `topic`.
 std::string topic_of(const relation& of, const event_options& by);
+// A message if the option `topic` has a placeholder that topic_of() takes for text; else empty.
+std::string topic_pattern_flaw(const event_options& by);
 // Of logical messages: Debezium's has a dot whatever topic.delimiter is.
 std::string message_topic(const event_options& by);
 

@@ -299,6 +299,24 @@ class column_checker {
     std::vector<std::string> unsigned_;
 };
 
+std::string quoted_signal_table(const source_settings& settings) {
+    const auto& name = settings.signals.table;
+    const auto dot = name.find('.');
+    return quoted_name(table_name{name.substr(0, dot), name.substr(dot + 1)});
+}
+
+// Unlike a SELECT, this does not wait for a lock on the table.
+result<> probe_signal_table(session& server, const source_settings& settings) {
+    const auto rows = server.query("SHOW CREATE TABLE " + quoted_signal_table(settings));
+    return rows ? result<>() : pass(rows);
+}
+
+bool is_signal_table_hidden(session& server, const source_settings& settings) {
+    if (settings.signals.table.empty()) return false;
+    const auto probe = probe_signal_table(server, settings);
+    return !probe && lacks_grant(probe.error());
+}
+
 result<> check_columns(session& server, const source_settings& settings,
                        std::span<const catalog_table> captured, std::vector<finding>& into) {
     const auto account = read_account(server);
@@ -480,16 +498,19 @@ std::vector<finding> setting_findings(const server_facts& facts, const source_se
     return std::move(check.found);
 }
 
-// A missing grant is not reported, because signals are read from the binlog.
+// A missing grant is no problem, because signals are read from the binlog.
 std::string find_signal_problem(session& server, const source_settings& settings) {
     const auto& name = settings.signals.table;
     if (name.empty()) return {};
-    const auto dot = name.find('.');
-    const auto table = quoted_name(table_name{name.substr(0, dot), name.substr(dot + 1)});
-    // Unlike a SELECT, this does not wait for a lock on the table.
-    const auto probe = server.query("SHOW CREATE TABLE " + table);
+    const auto folded = server.query("SELECT LOWER(" + quoted_text(name) +
+                                     ") FROM DUAL WHERE @@lower_case_table_names = 1");
+    if (folded && !folded->empty() && folded->front()[0] != name)
+        return "the server stores names in lower case, so the signals in " + name +
+               " have no effect; set signal.data.collection to " + folded->front()[0];
+    const auto probe = probe_signal_table(server, settings);
     if (probe || !is_missing_table(probe.error())) return {};
-    return "the signal table " + name + " does not exist. Run: CREATE TABLE " + table +
+    return "the signal table " + name + " does not exist. Run: CREATE TABLE " +
+           quoted_signal_table(settings) +
            " (id VARCHAR(42) PRIMARY KEY, type VARCHAR(32), data TEXT);";
 }
 
@@ -553,6 +574,11 @@ result<std::vector<finding>> table_findings(session& server, const server_facts&
     }
     if (auto problem = find_signal_problem(server, settings); !problem.empty())
         out.push_back({severity::warning, std::move(problem), "signal.data.collection"});
+    else if (is_signal_table_hidden(server, settings))
+        out.push_back({severity::warning,
+                       "cannot see whether the signal table " + settings.signals.table +
+                           " exists; grant SELECT on it",
+                       "signal.data.collection"});
     if (auto checked = check_exclusions(server, settings, out); !checked) return pass(checked);
     if (!reads_columns) return out;
     for (const auto& each : captured) {

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 
 #include "base/json/value.hpp"
+#include "connect/cdc/events/record_names.hpp"
 #include "connect/cdc/rules/hashing.hpp"
 #include "connect/sdk/avro_output.hpp"
 #include "connect/sdk/confinement.hpp"
@@ -77,7 +79,7 @@ class settings_reader : cdc::option_reader {
         tables();
         snapshot();
         events();
-        out_.signals = cdc::read_signal_settings(from_, out_.login.database, problem_);
+        signals();
         out_.server_id = static_cast<std::uint32_t>(from_.integer("database.server.id"));
         gaps();
         out_.rereads_cascades = from_.text("on_cascade") == "reread";
@@ -165,6 +167,7 @@ class settings_reader : cdc::option_reader {
              {"initial_only", initial_only},
              {"when_needed", when_needed}}};
         to.mode = cdc::word_of(from_.text("snapshot.mode"), modes, initial);
+        both("snapshot.chunk_rows", "incremental.snapshot.chunk.size", false);
         const bool has_theirs = from_.has("incremental.snapshot.chunk.size");
         to.chunk_rows = static_cast<std::uint64_t>(
             from_.integer(has_theirs ? "incremental.snapshot.chunk.size" : "snapshot.chunk_rows"));
@@ -173,7 +176,16 @@ class settings_reader : cdc::option_reader {
         to.filters = from_.map("snapshot.filter");
         for (auto& [name, sql] : to.filters) {
             if (!name.contains('.')) name.insert(0, out_.login.database + ".");
+            if (std::ranges::count(std::views::keys(to.filters), name) > 1)
+                wrong("snapshot.filter", name + " has two filters; join them with AND or OR");
         }
+    }
+
+    void signals() {
+        out_.signals = cdc::read_signal_settings(from_, out_.login.database, problem_);
+        std::erase(out_.signals.table, '`');
+        if (out_.signals.table.starts_with('.'))
+            wrong("signal.data.collection", "must be DATABASE.TABLE, because dsn has no database");
     }
 
     void gaps() {
@@ -206,9 +218,12 @@ class settings_reader : cdc::option_reader {
         for (auto at = to.topic.find(database); at != std::string::npos;
              at = to.topic.find(database))
             to.topic.replace(at, database.size(), "{schema}");
+        if (const auto flaw = topic_pattern_flaw(to); !flaw.empty()) wrong("topic", flaw);
         read_value_modes(to.values);
         out_.has_precise_unsigned = from_.text("bigint.unsigned.handling.mode") == "precise";
         steps();
+        // A rule must not leave its column in clear in another captured database.
+        default_schema_ = "*";
         out_.distinct_keys = read_column_rules(to).value_or(true);
         to.keeps_short_keys = true;
         for (auto& each : to.columns.changes)

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <array>
 
+#include "connect/cdc/events/record_names.hpp"
 #include "connectors/postgres/source/publication/findings.hpp"
 #include "connectors/postgres/source/snapshot/plan.hpp"
 
@@ -99,6 +100,8 @@ void judge_names(const source_settings& settings, const server_survey& found, fi
         judge_column_rule(each, false, found.tables, out);
     for (const auto& each : settings.events.columns.hiding())
         judge_column_rule(each, true, found.tables, out);
+    if (const auto flaw = topic_pattern_flaw(settings.events); !flaw.empty())
+        out.warn("topic", flaw);
     for (const auto& rule : settings.events.keys) {
         if (!rule.flaw.empty()) out.warn("message.key.columns", rule.flaw);
         for (const auto& each : rule.patterns)
