@@ -1,5 +1,7 @@
 """Goal: if a copy keeps deleted rows, each change that damages or exposes them is a problem.
 Method: skip deletes in the source or the sink, change tables and options, and read /health."""
+import re
+
 from mysql_pipeline import ITEMS, main
 from sync_edits import effects, problem, reset
 from sync_pair import scenario
@@ -319,6 +321,20 @@ def a_returning_tables_mask_reports_the_rows_of_a_sink(shop):
     shop.source("delete from items where id = 1")
     mask_after_exclusion(shop, "items")
     shop.until(lambda: "clear" in shop.weir.page("/health"), "the sink reports its rows")
+
+
+@scenario
+def a_recreated_tables_mask_reports_the_rows_of_a_sink(shop):
+    shop.source(ITEMS + "create table others like items")
+    shop.start_copy("items", **{"delete.enabled": False, "truncate.enabled": False})
+    shop.source("drop table items")
+    shop.settle()
+    shop.capture = {"columns.mask": ["shop.*.s"]}
+    shop.restart()
+    shop.settle()
+    shop.source("create table items like others; insert into items values (9, 9, 'z')")
+    shop.until(lambda: re.search(r"shop\.items[^\"]*clear", shop.weir.page("/health")),
+               "the sink reports its rows")
 
 
 main()

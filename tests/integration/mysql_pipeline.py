@@ -150,7 +150,8 @@ class Shop(Views):
     def events(self, table, ops="rcudt"):
         """The committed events of a table, without tombstones and definitions."""
         values = (parse(each.value()) for each in read_to_end(
-            self.weir.address, f"shop.shop.{table}", 1, fetch_wait_max_ms=10) if each.value())
+            self.weir.address, f"shop.shop.{table}", 1, fetch_wait_max_ms=10,
+            auto_offset_reset="earliest") if each.value())
         return [each for each in values if each.get("op", "-") in ops]
 
     def ids(self, table, ops="rc"):

@@ -1,9 +1,13 @@
 """Goal: a requested read delivers what was asked for, or fails, and ends no problem that remains.
 Method: queue, pause and resume requests while the table, its topic or its copy changes."""
 import json
+import os
 
-from mysql_pipeline import GATE, ITEMS, main, numbers
+from mysql_pipeline import GATE, ITEMS, main, numbers, only_on
+from node import WEIR
 from pipeline_process import weir
+from postgres_capture import component
+from reading import read_to_end
 from sync_pair import scenario
 
 SIGNALS = "create table signals(id varchar(42) primary key, type varchar(32), data text);"
@@ -46,17 +50,21 @@ def a_second_request_does_not_end_the_first(shop):
     shop.until(lambda: shop.ids("items") == [2, 3], "both requests are read")
 
 
-def resume_after(shop, lose_rows, words):
-    """Only a whole read ends the problem of the rows that were lost during a pause."""
-    def is_reported():
-        return words in shop.weir.page("/health")
-
+def pause_midway(shop):
     shop.source("do get_lock('gate', 60)")
     request(shop)
     shop.await_events("big", 700)
     request(shop, "--action", "pause")
     shop.source("do release_lock('gate')")
     shop.settle()
+
+
+def resume_after(shop, lose_rows, words):
+    """Only a whole read ends the problem of the rows that were lost during a pause."""
+    def is_reported():
+        return words in shop.weir.page("/health")
+
+    pause_midway(shop)
     lose_rows()
     shop.until(is_reported, "the loss is a problem")
     shop.restart()
@@ -97,6 +105,84 @@ def a_resumed_read_does_not_restore_an_emptied_copy(shop):
     shop.start_copy("big")
     resume_after(shop, empty_copy, "was emptied")
     shop.equal("big")
+
+
+@scenario
+def a_resumed_read_starts_over_if_the_key_is_gone(shop):
+    create_big(shop)
+    shop.start_copy("big")
+    pause_midway(shop)
+    shop.capture = {}  # A table without a key cannot have a filter.
+    shop.restart()
+    shop.source("alter table big drop primary key")
+    shop.until(lambda: shop.events("big", "t"), "the table is read again")
+    shop.settle()
+    shop.equal("big")
+    count = len(shop.events("big"))
+    request(shop, "--action", "resume")
+    shop.until(lambda: len(shop.events("big")) >= count + 500, "the request has ended")
+    shop.apply("big", "insert into big values (0)")
+
+
+@scenario
+def a_condition_has_the_escapes_of_mysql(shop):
+    strings = [r"'C:\\dir'", r"'a\nb\t\r\b\Z\0'", r"'it\'s '' \q'", r"'5\%'", r"'\\'"]
+    shop.source("create table big(id int primary key, s text); insert into big values " +
+                ", ".join(f"({key}, {each})" for key, each in enumerate([*strings, "'5%'"])))
+    shop.start_copy("marks")
+    shop.await_events("big", 6)
+    for each in strings:
+        request(shop, "--where", f"s = {each}")
+    request(shop, "--where", r"s like '_\%'")
+    shop.until(lambda: shop.ids("big") == 2 * list(range(6)), "each request has its row")
+
+
+@scenario
+@only_on("mariadb")  # MySQL accepts the setting only for a new data directory.
+def a_signal_table_whose_name_cannot_match_is_reported(shop):
+    shop.use_own_server("--lower-case-table-names=1")
+    shop.source(SIGNALS)
+    shop.capture = {"signal.data.collection": "signals", "dsn": shop.server.dsn(database="")}
+    assert "must be DATABASE.TABLE" in shop.check(shop.text())[1]
+    shop.capture = {"signal.data.collection": "shop.Signals"}
+    shop.run()
+    shop.reports("set signal.data.collection to shop.signals")
+
+
+@scenario
+def a_resumed_read_does_not_complete_a_lake(shop):
+    def add_lake_to_trimmed_topic():
+        with shop.client() as client:
+            assert client.delete_records("shop.shop.big", 0, -1)[0] == 0
+        shop.more = component("sink", "lake", {"from": ["shop.shop.big"], "commit.every": "100ms",
+                                               "warehouse": shop.weir.path("lake")}, "iceberg")
+        shop.restart()
+        shop.source("insert into big values (0)")
+    if not os.path.exists(os.path.join(os.path.dirname(WEIR), "connectors/iceberg.so")):
+        return
+    create_big(shop)
+    shop.run()
+    shop.await_events("big", 500)
+    resume_after(shop, add_lake_to_trimmed_topic, "it lacks the records")
+
+
+@scenario
+def the_position_keeps_a_pause_but_not_a_former_hidden_key(shop):
+    def positions():
+        records = read_to_end(shop.weir.address, "connect-offsets", 1, fetch_wait_max_ms=10)
+        return [json.loads(each.value()) for each in records if b'"big"' in each.key()]
+    create_big(shop)
+    shop.source("alter table big add n int not null; update big set n = id")
+    shop.capture.update({"columns.hash": ["big.id"], "columns.hash_salt": "salt"})
+    shop.run()
+    shop.await_events("big", 500)
+    pause_midway(shop)
+    assert positions()[-1]["unfinished"]
+    shop.source("alter table big drop primary key, add primary key (n)")
+    shop.await_events("big", 1200)
+    shop.settle()
+    paused = [read for each in positions() for read in each.get("reads", []) if read["kind"] == "p"]
+    assert paused and not any(each["after"] for each in paused), paused
 
 
 main()

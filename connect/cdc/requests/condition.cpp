@@ -9,6 +9,16 @@
 namespace weir::connect::cdc {
 namespace {
 
+// The meaning of a letter after a backslash in MySQL.
+std::string unescaped(char letter) {
+    // LIKE needs the backslash of these.
+    if (letter == '%' || letter == '_') return {'\\', letter};
+    constexpr std::string_view letters = "0bnrtZ";
+    constexpr char controls[] = {'\0', '\b', '\n', '\r', '\t', '\x1a'};
+    const auto index = letters.find(letter);
+    return {index == letters.npos ? letter : controls[index]};
+}
+
 class condition_writer {
   public:
     using token = std::expected<std::string, std::string>;
@@ -74,13 +84,20 @@ class condition_writer {
     }
 
     token take_quoted(char quote) {
-        for (std::string out;; out += quote) {
-            const auto end = rest_.find(quote, 1);
-            if (end == rest_.npos) return std::unexpected("a quote is not closed");
-            out += rest_.substr(1, end - 1);
-            rest_.remove_prefix(end + 1);
-            if (!rest_.starts_with(quote)) return out;
+        const bool has_escapes = syntax_.has_backslash_escapes && quote != syntax_.name_quote;
+        std::string out;
+        for (std::size_t at = 1; at < rest_.size(); ++at) {
+            const char letter = rest_[at];
+            if (letter == '\\' && has_escapes && at + 1 < rest_.size()) {
+                out += unescaped(rest_[++at]);
+            } else if (letter != quote || rest_.substr(++at).starts_with(quote)) {
+                out += letter;
+            } else {
+                rest_.remove_prefix(at);
+                return out;
+            }
         }
+        return std::unexpected("a quote is not closed");
     }
 
     token take_symbol() {

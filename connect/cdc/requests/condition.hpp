@@ -25,7 +25,8 @@ struct condition_syntax {
     std::string_view interval_units = {};  // as in INTERVAL 1 DAY
     std::string_view symbols;              // longer ones first
     char name_quote = '"';
-    bool ignores_case = false;  // of column names
+    bool ignores_case = false;           // of column names
+    bool has_backslash_escapes = false;  // in strings, as in MySQL
     std::string (*identifier)(std::string_view name);
     std::string (*literal)(std::string_view text);
 };

@@ -24,6 +24,7 @@ constexpr cdc::condition_syntax mysql_conditions = {
     .symbols = "<> != <= >= = < > + - * / % , ( )",
     .name_quote = '`',
     .ignores_case = true,
+    .has_backslash_escapes = true,
     .identifier = quoted_name,
     .literal = quoted_text};
 
@@ -191,6 +192,7 @@ void backfill::start(table_state& table) {
         snapshot_ = initial_tables(task.tables);
         task.host.info("reading the snapshot; tables left: " + std::to_string(snapshot_->size()));
     }
+    if (read.after.empty()) read.was_paused = false;
     table.unread_cascade.clear();
     table.has_unread_difference = false;
     job_.emplace(&table, table.epoch, task.now_us, table.lossy_count).has_rows =
@@ -254,7 +256,7 @@ void backfill::fail_request(const std::string& reason) {
     auto& table = *job_->table;
     with_.task.host.warn("cannot read table " + table.name.text() + ": " + reason);
     drop_job();
-    with_.history.end(table.name, table.reads.front(), reason);
+    with_.history.end(table, table.reads.front(), reason);
     table.reads.erase(table.reads.begin());
     // The request may have taken the place of such a read.
     with_.task.tables.add_read(table, {read_kind::definition});
@@ -304,7 +306,10 @@ bool backfill::begin_chunk() {
         table.constraints = chunk_->constraints;
         task.tables.note_change(table);
     }
-    const auto& read = table.reads.front();
+    auto& read = table.reads.front();
+    // The table has lost its key since the read began, so the reader has started over.
+    if (definition.key.empty() && !std::exchange(read.after, {}).empty())
+        job_->has_rows = read.was_paused = false;
     const bool begins_table = !job_->has_rows && !is_open_ && read.kind != read_kind::definition &&
                               read.condition.empty();
     const bool needs_truncate =
@@ -320,7 +325,7 @@ bool backfill::begin_chunk() {
         // From now on the topic is right only if the read ends.
         table.topic.difference.clear();
         with_.events.note_skipped_rows(table);
-        table.reads.front().kind = read_kind::repair;
+        read.kind = read_kind::repair;
         task.tables.note_status(table);
     }
     if (begins_table) with_.events.note_whole_read(table);
@@ -409,6 +414,7 @@ void backfill::end_chunk() {
         end_read();
     } else {
         table.reads.front().after = std::move(done->last_key);
+        table.reads.front().has_hidden_key = hides_key(table);
         with_.task.tables.note_change(table);
     }
     if (!cascade.empty()) with_.events.follow_cascade(table, std::move(cascade));
@@ -421,7 +427,7 @@ void backfill::end_read() {
         reread_us != 0 && table.reads.front().is_required())
         reread_us = with_.task.now_us;
     if (table.reads.front().is_required()) table.masks.is_unread = false;
-    with_.history.end(table.name, table.reads.front(), "");
+    with_.history.end(table, table.reads.front(), "");
     table.reads.erase(table.reads.begin());
     with_.task.tables.note_status(table);
     drop_job();

@@ -405,7 +405,10 @@ void opening::follow_earlier_start(table_state& table) {
         table.topic.has_extra_rows = table.topic.has_skipped_rows = false;
         task_.tables.note_status(table);
     }
-    if (!lost_changes_.empty()) return events_.reload(table, lost_changes_);
+    if (!lost_changes_.empty()) {
+        if (is_first_ && !table.topic.row_digest.empty()) events_.masks().follow_options(table);
+        return events_.reload(table, lost_changes_);
+    }
     if (!is_first_) return;
     events_.follow_options(table);
     if (settings.snapshot.mode == snapshot_mode::always && settings.snapshot.reads(table.name)) {
@@ -479,7 +482,6 @@ void opening::survey() {
         table.rows_estimate = each.rows_estimate;
         follow_server_change(table, each);
         if (table.is_present) continue;
-        if (table.topic.has_any_records()) events_.masks().follow_options(table);
         const bool reads = !is_takeover && settings.snapshot.reads(each.name);
         if (!reads && !is_takeover && !starts_over_ && table.topic.has_records &&
             !table.is_dropped) {

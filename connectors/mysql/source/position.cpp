@@ -6,6 +6,7 @@
 #include "base/text/ascii.hpp"
 #include "connect/sdk/format_version.hpp"
 #include "connect/sdk/outcome.hpp"
+#include "connectors/mysql/tables/hidden_columns.hpp"
 
 namespace weir::connectors::mysql {
 namespace {
@@ -226,29 +227,18 @@ declared_types types_in(const tree& json) {
     return out;
 }
 
-// Such a key is not stored, so its read starts over after a restart.
-bool hides_key(const table_state& table) {
-    return table.definition && std::ranges::any_of(table.definition->key, [&](auto index) {
-               const auto& column = table.definition->columns[index];
-               const auto hidden = table.rules.hidden_columns.find(column.name);
-               if (hidden == table.rules.hidden_columns.end()) return false;
-               const bool fits = column.kind == column_kind::integer ||
-                                 (column.kind == column_kind::text && column.size != 0 &&
-                                  column.size <= hidden->second);
-               return hidden->second == 0 || !fits;
-           });
-}
-
+// A hidden key is not stored, so its read starts over after a restart.
 tree reads_of(const table_state& table) {
     auto reads = tree::array();
     for (const auto& each : table.reads)
-        reads.push_back(
-            tree::object({{"kind", std::string(1, static_cast<char>(each.kind))},
-                          {"where", each.condition},
-                          {"after", hides_key(table) ? tree::array() : tree::array_of(each.after)},
-                          {"truncates", each.truncates},
-                          {"was_paused", each.was_paused},
-                          {"added_at", each.added_at ? json_of(*each.added_at) : tree()}}));
+        reads.push_back(tree::object(
+            {{"kind", std::string(1, static_cast<char>(each.kind))},
+             {"where", each.condition},
+             {"after",
+              each.has_hidden_key || hides_key(table) ? tree::array() : tree::array_of(each.after)},
+             {"truncates", each.truncates},
+             {"was_paused", each.was_paused},
+             {"added_at", each.added_at ? json_of(*each.added_at) : tree()}}));
     return reads;
 }
 
@@ -335,7 +325,8 @@ topic_state topic_in(const tree& json) {
             .had_key = json["had_key"].is_true(),
             .has_unfit_key = json["unfit_key"].is_true(),
             .difference = std::string(json["difference"].string()),
-            .has_extra_rows = json["extra_rows"].is_true()};
+            .has_extra_rows = json["extra_rows"].is_true(),
+            .is_unfinished = json["unfinished"].is_true()};
 }
 
 bool read_table(const tree& partition, const tree& json, table_state& into) {
@@ -481,6 +472,7 @@ std::string offset_of(const table_state& table) {
                              {"extra_rows", table.topic.has_extra_rows}});
     if (table.definition) out.set("definition", json_of(*table.definition, table.hidden_defaults));
     if (table.masks != mask_marks()) out.set("masks", json_of(table.masks));
+    if (table.topic.is_unfinished) out.set("unfinished", true);
     if (table.topic.had_key) out.set("had_key", true);
     if (table.topic.has_unfit_key) out.set("unfit_key", true);
     if (table.topic.was_truncated) out.set("truncated", true);

@@ -79,12 +79,12 @@ void read_requests::control(table_state& table, cdc::queue_action action,
                            : action == pause ? "paused"
                                              : "waiting"});
         if (action == stop)
-            history_.end(table.name, each, "it was stopped on request");
+            history_.end(table, each, "it was stopped on request");
         else
             each.kind = action == pause ? read_kind::paused : read_kind::requested;
         if (action != pause || !each.condition.empty()) continue;
         each.was_paused = !each.after.empty();
-        history_.tables[table.name].is_unfinished = true;
+        table.topic.is_unfinished = true;
     }
     if (action == stop) std::erase_if(table.reads, applies);
     if (changed.size() > count) task_.tables.add_read(table, {read_kind::definition});

@@ -81,9 +81,7 @@ void task_report::update_topics() {
                 return reads_rows(each) && each.condition.empty();
             }))
             incomplete.insert(topic);
-        const auto progress = history_.tables.find(name);
-        if (progress != history_.tables.end() && progress->second.is_unfinished)
-            unfinished.insert(topic);
+        if (table.topic.is_unfinished) unfinished.insert(topic);
     }
     loading_.assign(loading.begin(), loading.end());
     std::vector<std::string> partial;

@@ -374,7 +374,7 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
         if (table.is_present && !table.definition && !parsed.may_replace)
             table.topic.has_records = false;
         events_.renew(table, read_kind::definition);
-        table.topic.has_skipped_rows = false;
+        table.topic.has_skipped_rows = table.masks.is_unread = false;
         table.ddl.is_created = true;
         table.engine = model != nullptr ? model->engine : parsed.engine;
         table.ddl.types = model != nullptr ? declared_types_of(*model) : parsed.types;

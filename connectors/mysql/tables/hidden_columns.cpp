@@ -273,6 +273,18 @@ std::vector<std::string> newly_hidden_columns(const cdc::column_rules& rules,
     return out;
 }
 
+bool hides_key(const table_state& table) {
+    return table.definition && std::ranges::any_of(table.definition->key, [&](auto index) {
+               const auto& column = table.definition->columns[index];
+               const auto hidden = table.rules.hidden_columns.find(column.name);
+               if (hidden == table.rules.hidden_columns.end()) return false;
+               const bool fits = column.kind == column_kind::integer ||
+                                 (column.kind == column_kind::text && column.size != 0 &&
+                                  column.size <= hidden->second);
+               return hidden->second == 0 || !fits;
+           });
+}
+
 bool may_have_replaced(const table_state& former, const table_state& table,
                        const table_definition& now, const cdc::column_rules& rules) {
     if (&former == &table) return false;

@@ -72,4 +72,7 @@ cdc::relation known_columns(const table_state& table);
 // Whether the rule names one of those columns.
 bool matches_rule(const table_state& table, const cdc::name_pattern& rule);
 
+// Whether a rule hides any part of a value in the table's key.
+bool hides_key(const table_state& table);
+
 }  // namespace weir::connectors::mysql

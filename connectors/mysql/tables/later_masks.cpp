@@ -53,6 +53,10 @@ void later_masks::follow_options(table_state& table) const {
     }
 }
 
+void later_masks::note_return(table_state& table) const {
+    if (!table.is_present && table.topic.has_any_records()) follow_options(table);
+}
+
 void later_masks::note_alter(table_state& table, const statement& parsed) const {
     const auto is_rename = [](const auto& each) { return each.first != each.second; };
     if (!parsed.dropped_columns.empty() || std::ranges::any_of(parsed.renamed_columns, is_rename))

@@ -15,6 +15,8 @@ class later_masks {
     void note_steps(table_state& table) const;
     // The options differ from those of the table's records.
     void follow_options(table_state& table) const;
+    // Follows the edits that were made while the table was dropped or not captured.
+    void note_return(table_state& table) const;
     void note_alter(table_state& table, const statement& parsed) const;
     // The table or a column is renamed or dropped.
     void note_lost_name(const table_state& table) const;

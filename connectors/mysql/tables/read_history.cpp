@@ -2,20 +2,19 @@
 
 namespace weir::connectors::mysql {
 
-void read_history::end(const table_name& name, const pending_read& read, std::string error) {
+void read_history::end(table_state& table, const pending_read& read, std::string error) {
     constexpr std::size_t ended_reads_max = 1000;
+    const auto& name = table.name;
     auto& progress = tables[name];
-    const bool is_whole = read.kind != read_kind::definition && read.condition.empty();
-    const bool is_unfinished =
-        is_whole ? !error.empty() || read.was_paused : progress.is_unfinished;
+    if (read.kind != read_kind::definition && read.condition.empty())
+        table.topic.is_unfinished = !error.empty() || read.was_paused;
     if (ended.size() == ended_reads_max) ended.erase(ended.begin());
     if (read.is_listed())
         ended.push_back({name.database, name.table, read.condition,
                          error.empty() ? "done" : "failed", progress.rows, std::move(error)});
     progress = {
         .ended_rows = read.kind == read_kind::definition ? progress.ended_rows : progress.rows,
-        .reread_us = progress.reread_us,
-        .is_unfinished = is_unfinished};
+        .reread_us = progress.reread_us};
     ++version;
 }
 

@@ -14,13 +14,12 @@ struct read_history {
         std::int64_t retry_us = 0;   // not before
         std::int64_t reread_us = 0;  // when a read after a truncate event last began or ended
         int restarts = 0;            // since its last chunk
-        bool is_unfinished = false;  // its last read of all rows was stopped or paused
     };
     std::map<table_name, table_progress> tables;
     std::vector<cdc::backfill_entry> ended;
     std::uint64_t version = 0;  // grows when an error or `ended` changes
 
-    void end(const table_name& name, const pending_read& read, std::string error);
+    void end(table_state& table, const pending_read& read, std::string error);
 };
 
 }  // namespace weir::connectors::mysql

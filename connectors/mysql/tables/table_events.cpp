@@ -301,6 +301,7 @@ void table_events::note_unknown_origin(const table_state& table, std::string_vie
 
 void table_events::renew(table_state& table, read_kind read) {
     const auto& settings = task_.settings;
+    later_masks_.note_return(table);
     if (settings.snapshot.reads(table.name)) note_skipped_rows(table);
     if (settings.events.format == cdc::event_format::exact) {
         // Also if it is empty: without a truncate event, a sink takes the new id for a second
@@ -333,6 +334,7 @@ void table_events::renew(table_state& table, read_kind read) {
 }
 
 void table_events::resume_unread(table_state& table) {
+    later_masks_.note_return(table);
     table.is_present = true;
     table.note_unknown_change();
     note_difference(
@@ -351,7 +353,7 @@ void table_events::remove(table_state& table, std::string_view cause) {
     table.relation.reset();
     note_left_topic(table);
     for (const auto& each : std::exchange(table.reads, {})) {
-        if (!cause.empty()) history_.end(table.name, each, "the table was dropped or renamed");
+        if (!cause.empty()) history_.end(table, each, "the table was dropped or renamed");
     }
     task_.tables.interrupt(table);
 }

@@ -27,7 +27,8 @@ struct pending_read {
     bool truncates = false;               // a truncate event is due before it
     // The table was added at this point, so the read replaces its earlier changes.
     std::optional<binlog_point> added_at = {};
-    bool was_paused = false;  // after some rows, which its readers may have lost meanwhile
+    bool was_paused = false;      // after some rows, which its readers may have lost meanwhile
+    bool has_hidden_key = false;  // `after` must not be stored, even if the table gets another key
 
     // Whether `weir snapshot` and the console show it.
     bool is_listed() const { return kind != read_kind::definition && kind != read_kind::initial; }
@@ -95,6 +96,7 @@ struct topic_state {
     bool has_unfit_key = false;   // the table has a key_problem()
     std::string difference = {};  // why it differs from the table; continues "table NAME "
     bool has_extra_rows = false;  // only a truncate event removes the difference
+    bool is_unfinished = false;   // its last read of all rows was stopped or paused
 
     // Also counts the records before a truncate event.
     bool has_any_records() const { return has_records || was_truncated; }
