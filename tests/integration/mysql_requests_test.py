@@ -11,6 +11,13 @@ from reading import read_to_end
 from sync_pair import scenario
 
 SIGNALS = "create table signals(id varchar(42) primary key, type varchar(32), data text);"
+LACKS_RECORDS = "it lacks the records"
+
+
+def lake_scenario(function):
+    """The Iceberg sink is optional."""
+    has_plugin = os.path.exists(os.path.join(os.path.dirname(WEIR), "connectors/iceberg.so"))
+    return scenario(function) if has_plugin else function
 
 
 def signal(name, condition):
@@ -149,21 +156,57 @@ def a_signal_table_whose_name_cannot_match_is_reported(shop):
     shop.reports("set signal.data.collection to shop.signals")
 
 
-@scenario
+def add_late_lake(shop, *topics):
+    """Trims the topic of `big`, and adds a sink that writes it and these topics to one table."""
+    with shop.client() as client:
+        assert client.delete_records("shop.shop.big", 0, -1)[0] == 0
+    shop.more = component("sink", "lake", {
+        "from": ["shop.shop.big", *topics], "table": "lake.big", "commit.every": "100ms",
+        "warehouse": shop.weir.path("lake")}, "iceberg")
+    shop.run()
+    shop.source("insert into big values (0)")
+    shop.until(lambda: LACKS_RECORDS in shop.weir.page("/health"), "the lake's problem")
+
+
+def outlasts_load(shop):
+    """`weir verify` waits until the lake has the end of the load."""
+    weir("verify", "lake", "--file", shop.weir.file)
+    shop.restart()
+    shop.until(lambda: LACKS_RECORDS in shop.weir.page("/health"), "the problem remains")
+    request(shop)
+    shop.until(lambda: LACKS_RECORDS not in shop.weir.page("/health"), "the problem ends")
+
+
+@lake_scenario
 def a_resumed_read_does_not_complete_a_lake(shop):
-    def add_lake_to_trimmed_topic():
-        with shop.client() as client:
-            assert client.delete_records("shop.shop.big", 0, -1)[0] == 0
-        shop.more = component("sink", "lake", {"from": ["shop.shop.big"], "commit.every": "100ms",
-                                               "warehouse": shop.weir.path("lake")}, "iceberg")
-        shop.restart()
-        shop.source("insert into big values (0)")
-    if not os.path.exists(os.path.join(os.path.dirname(WEIR), "connectors/iceberg.so")):
-        return
     create_big(shop)
     shop.run()
     shop.await_events("big", 500)
-    resume_after(shop, add_lake_to_trimmed_topic, "it lacks the records")
+    resume_after(shop, lambda: add_late_lake(shop), LACKS_RECORDS)
+
+
+@lake_scenario
+def the_rest_of_a_running_read_does_not_complete_a_lake(shop):
+    create_big(shop)
+    shop.source("do get_lock('gate', 60)")
+    shop.run()
+    shop.await_events("big", 200)
+    add_late_lake(shop)
+    shop.source("do release_lock('gate')")
+    outlasts_load(shop)
+
+
+@lake_scenario
+def the_read_of_another_topic_does_not_complete_a_lake(shop):
+    create_big(shop)
+    shop.capture["format"] = "debezium"  # With `exact`, two topics cannot share a table.
+    shop.source("create table small like big; insert into small values (-1)")
+    shop.run()
+    shop.await_events("big", 500)
+    shop.await_events("small", 1)
+    add_late_lake(shop, "shop.shop.small")
+    assert weir("snapshot", "shop", "shop.small", "--file", shop.weir.file).returncode == 0
+    outlasts_load(shop)
 
 
 @scenario

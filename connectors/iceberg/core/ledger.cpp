@@ -49,6 +49,20 @@ std::map<int, std::string> read_by_id(const json& object) {
     return out;
 }
 
+json times_json(const load_times& times) {
+    auto out = json::object();
+    for (const auto& [topic, ms] : times)
+        out.set(topic, ms);
+    return out;
+}
+
+load_times read_times(const json& from) {
+    load_times out;
+    for (const auto& [topic, ms] : from.members())
+        out[topic] = ms.integer().value_or(0);
+    return out;
+}
+
 json definition_json(const table_ledger& ledger) {
     auto key = json::object();
     for (const auto& [name, source] : ledger.key_sources) {
@@ -69,7 +83,8 @@ json definition_json(const table_ledger& ledger) {
                              {"numeric", ledger.numeric},
                              {"siblings", names_json(ledger.siblings)},
                              {"problem_ms", ledger.problem_ms}});
-    if (ledger.load_ms != 0) out.set("load_ms", ledger.load_ms);
+    if (!ledger.running_loads.empty()) out.set("running_loads", times_json(ledger.running_loads));
+    if (!ledger.whole_loads.empty()) out.set("whole_loads", times_json(ledger.whole_loads));
     return out;
 }
 
@@ -96,7 +111,8 @@ result<> read_definition(const std::string& text, table_ledger& into) {
     into.partition_by = from["partition_by"].string();
     into.numeric = from["numeric"].string();
     into.siblings = read_names(from["siblings"]);
-    into.load_ms = from["load_ms"].integer().value_or(0);
+    into.running_loads = read_times(from["running_loads"]);
+    into.whole_loads = read_times(from["whole_loads"]);
     into.problem_ms = from["problem_ms"].integer().value_or(0);
     return {};
 }
@@ -121,12 +137,21 @@ std::vector<table_name> read_names(const json& array) {
     return out;
 }
 
-void table_ledger::end_load(bool is_whole) {
-    if (is_whole && problem_ms > 0 && load_ms >= problem_ms) {
+void table_ledger::end_load(const std::string& topic, bool is_whole) {
+    const auto load = running_loads.extract(topic);
+    if (load && is_whole) whole_loads[topic] = load.mapped();
+}
+
+void table_ledger::end_problem_if_reloaded(const std::vector<std::string>& topics) {
+    const auto is_reloaded = [&](const std::string& topic) {
+        const auto found = whole_loads.find(topic);
+        return found != whole_loads.end() && found->second >= problem_ms;
+    };
+    if (problem_ms > 0 && std::ranges::all_of(topics, is_reloaded)) {
         problem.clear();
         problem_ms = 0;
     }
-    load_ms = 0;
+    if (problem_ms == 0) whole_loads.clear();
 }
 
 property_map ledger_summary(const table_ledger& ledger, const std::string& run) {

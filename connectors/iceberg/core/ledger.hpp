@@ -23,6 +23,9 @@ using offset_map = std::map<std::pair<std::string, std::int32_t>, stored_offset>
 // By field ID: "OID.ATTNUM" of the column in the source, or empty if its definition lacks that.
 using field_origins = std::map<int, std::string>;
 
+// By topic: the time of a load's first row; 0 if the sink has missed that row.
+using load_times = std::map<std::string, std::int64_t>;
+
 struct table_ledger {
     std::string sink = {};  // empty: no sink has written the table
     offset_map offsets = {};
@@ -42,12 +45,16 @@ struct table_ledger {
     std::vector<table_name> siblings = {};  // other tables that its topics feed
 
     std::string problem = {};
-    // Above 0: a whole load that begins from this time on ends the problem. A truncate ends any.
+    // Above 0: the problem ends once each topic has had a whole load that began from this time on.
+    // A truncate ends any problem.
     std::int64_t problem_ms = 0;
-    std::int64_t load_ms = 0;  // of the first row of the running load; 0 if none is running
+    load_times running_loads = {};
+    load_times whole_loads = {};  // only while there is such a problem
 
-    // `is_whole` is false if the load was stopped or paused.
-    void end_load(bool is_whole);
+    // The topic is not loading. `is_whole` is false if its last load was stopped or paused.
+    void end_load(const std::string& topic, bool is_whole);
+    // `topics` are all that feed the table.
+    void end_problem_if_reloaded(const std::vector<std::string>& topics);
 };
 
 json names_json(const std::vector<table_name>& names);

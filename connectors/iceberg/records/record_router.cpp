@@ -229,11 +229,14 @@ result<> record_router::require(const input& in, wanted_table wanted, bool is_co
     if (is_copy && !std::exchange(in.to.has_begun, true)) {
         const auto [offset, is_trimmed] = tables_.beginning_of(in.to.input);
         const bool begins_load = !is_trimmed && source_member(in.record, "snapshot") != "false";
-        if (offset > 0 && !begins_load)
+        if (offset > 0 && !begins_load) {
+            // A load may be running, whose first rows are among those records.
+            target.ledger.running_loads[in.to.input] = 0;
             target.note_problem("it lacks the records of topic " + in.to.input + " before offset " +
                                     std::to_string(offset) +
                                     "; for a captured table, run weir snapshot",
                                 context_.around.wall_ms());
+        }
     }
     const auto before = target.columns();
     if (auto done = target.require(wanted); !done) return done;
@@ -317,10 +320,12 @@ void record_router::note_headers(const input& in) {
     const auto& record = in.record;
     const auto redefined =
         record.header_count == 0 ? "" : header_text(record, data::redefined_header);
-    const bool begins_load =
-        redefined == data::all_rows || (ledger.load_ms == 0 && row_form(record.value).op() == 'r');
-    if (begins_load && !has_header(record, data::partial_load_header))
-        ledger.load_ms = record.timestamp_ms;
+    const bool is_loaded = row_form(record.value).op() == 'r' || redefined == data::all_rows;
+    if (is_loaded && !has_header(record, data::partial_load_header)) {
+        auto& began_ms =
+            ledger.running_loads.try_emplace(in.to.input, record.timestamp_ms).first->second;
+        if (redefined == data::all_rows) began_ms = record.timestamp_ms;
+    }
     if (record.header_count == 0 || options_.keys == key_mode::kafka) return;
     if (has_header(record, data::keyless_load_header) && !target.is_empty())
         target.note_problem(

@@ -24,8 +24,8 @@ bool lists(std::span<const weir_text> patterns, const std::string& topic) {
 
 // What a cut says about all topics of one table.
 struct feed_state {
-    bool is_loading = false;
-    bool is_unfinished = false;
+    bool is_incomplete = false;
+    std::vector<std::string> topics;
     std::set<table_name> siblings;
 };
 
@@ -228,10 +228,13 @@ void table_set::advance(const weir_cut& cut) {
     }
     std::map<table*, feed_state> states;
     for (const auto& [topic, state] : topics_) {
+        const bool is_loading = lists({cut.loading, cut.loading_count}, topic);
+        const bool is_unfinished = lists(sdk::unfinished_topics(cut), topic);
         for (auto* fed : state.tables) {
-            auto& [is_loading, is_unfinished, siblings] = states[fed];
-            is_loading |= lists({cut.loading, cut.loading_count}, topic);
-            is_unfinished |= lists(sdk::unfinished_topics(cut), topic);
+            auto& [is_incomplete, topics, siblings] = states[fed];
+            if (!is_loading) fed->ledger.end_load(topic, !is_unfinished);
+            is_incomplete |= is_loading || is_unfinished;
+            topics.push_back(topic);
             // A restart must not forget a lost table before the replay has reached its records.
             if (replayed.contains(topic))
                 siblings.insert(state.lost_tables.begin(), state.lost_tables.end());
@@ -242,8 +245,8 @@ void table_set::advance(const weir_cut& cut) {
         }
     }
     for (const auto& [fed, state] : states) {
-        if (!state.is_loading) fed->ledger.end_load(!state.is_unfinished);
-        fed->ledger.is_loading = state.is_loading || state.is_unfinished;
+        fed->ledger.end_problem_if_reloaded(state.topics);
+        fed->ledger.is_loading = state.is_incomplete;
         fed->ledger.siblings.assign(state.siblings.begin(), state.siblings.end());
     }
 }

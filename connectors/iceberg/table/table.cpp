@@ -214,7 +214,8 @@ void table::truncate() {
     writes_ = std::make_unique<write_buffer>();
     rows_.truncate();
     ledger.problem.clear();
-    ledger.problem_ms = ledger.load_ms = 0;
+    ledger.problem_ms = 0;
+    ledger.running_loads.clear();
     ledger.absent_fields.clear();
     ++version_;
 }
