@@ -586,10 +586,13 @@ def a_truncate_does_not_end_the_problem_of_a_guessed_rule(shop):
 
 
 @scenario
-def a_rule_without_a_database_applies_in_all(shop):
+def only_a_hiding_rule_applies_in_all_databases(shop):
     shop.use_own_server().sql(f"create database crm; use crm; {USERS}")
-    start_masked(shop, tables=["shop.*", "crm.*"], **{"columns.mask": ["users.email"]})
-    shop.expect("select email from crm.users", "****")
+    shop.server.sql("alter table crm.users add ssn int")
+    start_masked(shop, tables=["shop.*", "crm.*"], **{
+        "columns.mask": ["users.email"],
+        "columns.include": ["users.*", "marks.*", "crm.users.id", "crm.users.email"]})
+    shop.expect("select * from crm.users", (1, "****"))
 
 
 main()

@@ -115,6 +115,12 @@ std::string option_reader::qualified(std::string_view glob,
            std::string(glob);
 }
 
+std::string option_reader::column_glob(std::string_view option, std::string_view glob) const {
+    const bool is_for_all =
+        hides_in_all_schemas_ && option != "columns.include" && std::ranges::count(glob, '.') == 1;
+    return is_for_all ? "*." + std::string(glob) : qualified(glob, 1);
+}
+
 void option_reader::add_tables(std::string_view option, list_kind kind, table_filter& into) const {
     for (const auto& each : expressions(option)) {
         auto made = pattern(option, each, language::regular_expression);
@@ -206,7 +212,7 @@ void option_reader::add_columns(std::string_view option, language of,
                                 std::vector<name_pattern>& into) const {
     const bool is_glob = of != language::regular_expression;
     for (const auto& each : is_glob ? from_.list(option) : expressions(option)) {
-        auto made = pattern(option, is_glob ? qualified(each, 1) : each, of);
+        auto made = pattern(option, is_glob ? column_glob(option, each) : each, of);
         if (made) into.push_back(std::move(*made));
     }
 }
@@ -252,7 +258,8 @@ std::optional<bool> option_reader::read_column_rules(event_options& events) cons
         wrong("columns.plain_keys", "needs columns.distinct_keys = false");
     read_named_rules(to);
     for (const auto& [name, text] : from_.map("columns.truncate")) {
-        auto made = pattern("columns.truncate", qualified(name, 1), column_globs_);
+        auto made =
+            pattern("columns.truncate", column_glob("columns.truncate", name), column_globs_);
         const auto characters = number_of(text);
         if (!characters)
             wrong("columns.truncate", name + ": the value must be a number of characters");

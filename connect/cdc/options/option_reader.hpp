@@ -68,9 +68,12 @@ class option_reader {
     // For globs that name a table without its schema; empty: public.
     std::string default_schema_;
     language column_globs_ = language::glob;
+    // A rule that hides TABLE.COLUMN applies in all schemas, not only in the default one.
+    bool hides_in_all_schemas_ = false;
 
   private:
     std::string qualified(std::string_view glob, std::ptrdiff_t dots_without_schema) const;
+    std::string column_glob(std::string_view option, std::string_view glob) const;
     void add_columns(std::string_view option, language of, std::vector<name_pattern>& into) const;
     void add_change(std::string_view option, const name_pattern& of, column_change change,
                     column_rules& to) const;

@@ -76,6 +76,7 @@ class settings_reader : cdc::option_reader {
         default_schema_ = out_.login.database.empty() ? "*" : out_.login.database;
         // MySQL ignores the case of a column's name, and MODIFY can change it without a rename.
         column_globs_ = language::glob_ignoring_case;
+        hides_in_all_schemas_ = true;
         tables();
         snapshot();
         events();
@@ -222,8 +223,6 @@ class settings_reader : cdc::option_reader {
         read_value_modes(to.values);
         out_.has_precise_unsigned = from_.text("bigint.unsigned.handling.mode") == "precise";
         steps();
-        // A rule must not leave its column in clear in another captured database.
-        default_schema_ = "*";
         out_.distinct_keys = read_column_rules(to).value_or(true);
         to.keeps_short_keys = true;
         for (auto& each : to.columns.changes)
