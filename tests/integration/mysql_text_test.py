@@ -351,4 +351,19 @@ def sql_warns_that_it_orders_an_enum_by_bytes(shop):
         assert "labels" not in done.stderr
 
 
+@scenario
+def debeziums_placeholder_as_data_is_a_problem_until_a_read(shop):
+    shop.source("""create table t(id int primary key, s text, n int);
+        insert into t values (1, 'a', 1)""")
+    shop.capture = {"format": "debezium"}
+    shop.start_copy()
+    shop.expect("select s from public.t", "a")
+    shop.source("update t set s = '__debezium_unavailable_value'")
+    shop.reports("shop.t", "column s to Debezium's placeholder")
+    assert weir("snapshot", "shop", "shop.t", "--file", shop.weir.file).returncode == 0
+    shop.source("update t set n = 2")
+    shop.expect("select s, n from public.t", ("__debezium_unavailable_value", 2))
+    shop.until(lambda: not shop.source_problems(), "the problem ends")
+
+
 main()

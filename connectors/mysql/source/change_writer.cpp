@@ -405,8 +405,27 @@ void change_writer::write_captured_row(table_state& table, std::span<const cdc::
         delivered);
     if (!std::exchange(place_.masked, {}).empty() && is_written)
         with_.events.masks().forget_header(table);
+    if (is_written) check_placeholders(table);
     // If the options drop the change, the chunk must keep its row.
     if (is_written && !table.reads.empty()) note();
+}
+
+// The readers of a change take this text for a value that Postgres has not sent.
+void change_writer::check_placeholders(table_state& table) {
+    const auto after = rows_.after();
+    for (std::size_t index = 0; index < after.size(); ++index) {
+        const auto text = after[index].data;
+        if (text.size() < placeholder_.text().size() ||
+            !placeholder_.matches(connect::data::make_string(text)))
+            continue;
+        if (!rows_.before().empty() && !has_changed(rows_, index)) continue;
+        with_.events.note_difference(table,
+                                     "has a change that sets column " +
+                                         table.relation->columns[index].name +
+                                         " to Debezium's placeholder for an unchanged value, so "
+                                         "its copies and views may lack that change",
+                                     false);
+    }
 }
 
 bool change_writer::write_change(const cdc::row_change& change, cdc::earlier_delivery delivered) {

@@ -1,6 +1,7 @@
 // change_writer: writes a committed transaction as events, over as many batches as it needs.
 #pragma once
 
+#include "connect/data/toast_placeholder.hpp"
 #include "connectors/mysql/snapshot/backfill.hpp"
 #include "connectors/mysql/source/lock_watch.hpp"
 #include "connectors/mysql/source/read_requests.hpp"
@@ -51,6 +52,7 @@ class change_writer {
     void write_captured_row(table_state& table, std::span<const cdc::cell> before,
                             cdc::earlier_delivery delivered);
     // Returns whether it has become a record.
+    void check_placeholders(table_state& table);
     bool write_change(const cdc::row_change& change, cdc::earlier_delivery delivered);
 
     tools with_;
@@ -67,6 +69,7 @@ class change_writer {
     rows_event event_;
     row_cursor rows_;
     cascaded_rows cascaded_;  // of the statement
+    connect::data::toast_placeholder placeholder_;
     std::set<table_name> warned_;
 };
 
