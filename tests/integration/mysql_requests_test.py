@@ -1,5 +1,6 @@
 """Goal: a requested read delivers what was asked for, or fails, and ends no problem that remains.
 Method: queue, pause and resume requests while the table, its topic or its copy changes."""
+import glob
 import json
 import os
 
@@ -156,7 +157,7 @@ def a_signal_table_whose_name_cannot_match_is_reported(shop):
     shop.reports("set signal.data.collection to shop.signals")
 
 
-def add_late_lake(shop, *topics):
+def add_late_lake(shop, *topics, change="insert into big values (0)"):
     """Trims the topic of `big`, and adds a sink that writes it and these topics to one table."""
     with shop.client() as client:
         assert client.delete_records("shop.shop.big", 0, -1)[0] == 0
@@ -164,7 +165,10 @@ def add_late_lake(shop, *topics):
         "from": ["shop.shop.big", *topics], "table": "lake.big", "commit.every": "100ms",
         "warehouse": shop.weir.path("lake")}, "iceberg")
     shop.run()
-    shop.source("insert into big values (0)")
+    if topics:
+        shop.until(lambda: glob.glob(shop.weir.path("lake/**/*.metadata.json"), recursive=True),
+                   "the lake has its table")
+    shop.source(change)
     shop.until(lambda: LACKS_RECORDS in shop.weir.page("/health"), "the lake's problem")
 
 
@@ -196,16 +200,27 @@ def the_rest_of_a_running_read_does_not_complete_a_lake(shop):
     outlasts_load(shop)
 
 
-@lake_scenario
-def the_read_of_another_topic_does_not_complete_a_lake(shop):
+def start_two_tables(shop):
     create_big(shop)
     shop.capture["format"] = "debezium"  # With `exact`, two topics cannot share a table.
     shop.source("create table small like big; insert into small values (-1)")
     shop.run()
     shop.await_events("big", 500)
     shop.await_events("small", 1)
-    add_late_lake(shop, "shop.shop.small")
+
+
+@lake_scenario
+def the_read_of_another_topic_does_not_complete_a_lake(shop):
+    start_two_tables(shop)
+    add_late_lake(shop, "shop.shop.small", change="delete from big where id = 1")
     assert weir("snapshot", "shop", "shop.small", "--file", shop.weir.file).returncode == 0
+    outlasts_load(shop)
+
+
+@lake_scenario
+def only_the_trimmed_topic_of_a_lake_needs_a_read(shop):
+    start_two_tables(shop)
+    add_late_lake(shop, "shop.shop.small")
     outlasts_load(shop)
 
 

@@ -83,6 +83,7 @@ json definition_json(const table_ledger& ledger) {
                              {"numeric", ledger.numeric},
                              {"siblings", names_json(ledger.siblings)},
                              {"problem_ms", ledger.problem_ms}});
+    if (!ledger.stale_topics.empty()) out.set("stale_topics", json::array_of(ledger.stale_topics));
     if (!ledger.running_loads.empty()) out.set("running_loads", times_json(ledger.running_loads));
     if (!ledger.whole_loads.empty()) out.set("whole_loads", times_json(ledger.whole_loads));
     return out;
@@ -111,6 +112,8 @@ result<> read_definition(const std::string& text, table_ledger& into) {
     into.partition_by = from["partition_by"].string();
     into.numeric = from["numeric"].string();
     into.siblings = read_names(from["siblings"]);
+    for (const auto& each : from["stale_topics"].items())
+        into.stale_topics.emplace(each.string());
     into.running_loads = read_times(from["running_loads"]);
     into.whole_loads = read_times(from["whole_loads"]);
     into.problem_ms = from["problem_ms"].integer().value_or(0);
@@ -144,6 +147,7 @@ void table_ledger::end_load(const std::string& topic, bool is_whole) {
 
 void table_ledger::end_problem_if_reloaded(const std::vector<std::string>& topics) {
     const auto is_reloaded = [&](const std::string& topic) {
+        if (!stale_topics.empty() && !stale_topics.contains(topic)) return true;
         const auto found = whole_loads.find(topic);
         return found != whole_loads.end() && found->second >= problem_ms;
     };
@@ -151,7 +155,9 @@ void table_ledger::end_problem_if_reloaded(const std::vector<std::string>& topic
         problem.clear();
         problem_ms = 0;
     }
-    if (problem_ms == 0) whole_loads.clear();
+    if (problem_ms != 0) return;
+    stale_topics.clear();
+    whole_loads.clear();
 }
 
 property_map ledger_summary(const table_ledger& ledger, const std::string& run) {

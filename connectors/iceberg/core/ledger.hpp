@@ -48,6 +48,7 @@ struct table_ledger {
     // Above 0: the problem ends once each topic has had a whole load that began from this time on.
     // A truncate ends any problem.
     std::int64_t problem_ms = 0;
+    std::set<std::string> stale_topics = {};  // if not empty, only these need that load
     load_times running_loads = {};
     load_times whole_loads = {};  // only while there is such a problem
 

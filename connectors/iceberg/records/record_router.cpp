@@ -196,6 +196,25 @@ routed<> record_router::truncate(const input& in) {
                   "; write each source table to a separate Iceberg table");
 }
 
+// Reports a problem if the first record of a copy's topic is not the first of its rows.
+void record_router::check_beginning(const input& in) {
+    if (std::exchange(in.to.has_begun, true)) return;
+    const auto& topic = in.to.input;
+    const auto [offset, is_trimmed] = tables_.beginning_of(topic);
+    const bool begins_load = !is_trimmed && source_member(in.record, "snapshot") != "false";
+    if (offset <= 0 || begins_load) return;
+    auto& ledger = in.to.target->ledger;
+    // A load may be running, whose first rows are among the missing records.
+    ledger.running_loads[topic] = 0;
+    auto stale = ledger.stale_topics;
+    if (ledger.problem.empty() || !stale.empty()) stale.insert(topic);
+    in.to.target->note_problem("it lacks the records of topic " + topic + " before offset " +
+                                   std::to_string(offset) +
+                                   "; for a captured table, run weir snapshot",
+                               context_.around.wall_ms());
+    ledger.stale_topics = std::move(stale);
+}
+
 result<> record_router::require(const input& in, wanted_table wanted, bool is_copy) {
     auto& target = *in.to.target;
     auto& ledger = target.ledger;
@@ -226,18 +245,7 @@ result<> record_router::require(const input& in, wanted_table wanted, bool is_co
         return done;
     if (auto done = check_numeric(context_, target, wanted); !done) return done;
     if (auto done = watch_unwritten(context_, target, wanted, in.record); !done) return done;
-    if (is_copy && !std::exchange(in.to.has_begun, true)) {
-        const auto [offset, is_trimmed] = tables_.beginning_of(in.to.input);
-        const bool begins_load = !is_trimmed && source_member(in.record, "snapshot") != "false";
-        if (offset > 0 && !begins_load) {
-            // A load may be running, whose first rows are among those records.
-            target.ledger.running_loads[in.to.input] = 0;
-            target.note_problem("it lacks the records of topic " + in.to.input + " before offset " +
-                                    std::to_string(offset) +
-                                    "; for a captured table, run weir snapshot",
-                                context_.around.wall_ms());
-        }
-    }
+    if (is_copy) check_beginning(in);
     const auto before = target.columns();
     if (auto done = target.require(wanted); !done) return done;
     const bool has_keys = takes_keys_from_records(options_);
@@ -423,6 +431,7 @@ routed<> record_router::add_keyed(const input& in, row_mapping& mapping, sink_ro
 }
 
 routed<> record_router::add_delete(const input& in) {
+    if (in.to.target != nullptr && in.to.target->ledger.is_copy) check_beginning(in);
     const auto found = mapping_for(in);
     if (!found || *found == nullptr) return status_of(found);
     auto& mapping = **found;

@@ -57,6 +57,7 @@ class record_router {
     routed<> define(const input& in);
     bool has_several_sources(const table& target) const;
     routed<> truncate(const input& in);
+    void check_beginning(const input& in);
     result<> require(const input& in, wanted_table wanted, bool is_copy);
     routed<row_mapping*> mapping_for(const input& in);
     void note_headers(const input& in);

@@ -224,6 +224,7 @@ void table::note_problem(const std::string& text, std::int64_t ms) {
     const bool has_worse =
         !ledger.problem.empty() && (ledger.problem_ms == 0 || (ms != 0 && ledger.problem_ms >= ms));
     context_.warn_once("problem " + name_.text() + text, "table " + name_.text() + ": " + text);
+    ledger.stale_topics.clear();
     if (has_worse) return;
     ledger.problem = text;
     ledger.problem_ms = ms;
