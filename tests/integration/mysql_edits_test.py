@@ -642,6 +642,7 @@ def check_names_options_that_would_have_no_effect(shop):
         grant select on shop.* to narrow""")
     narrow = {"dsn": shop.server.dsn(user="narrow", password="x")}
     for options, words in (
+            ({"columns.include": ["marks.*"]}, "leave no column of table shop.items"),
             ({"topic": "{prefix}.{table_name}"}, "{table_name} is no placeholder"),
             ({"snapshot.filter": {"items": "n > 1", "shop.items": "n < 9"}}, "has two filters"),
             ({"snapshot.chunk_rows": 100, "incremental.snapshot.chunk.size": 200}, "chunk_rows"),

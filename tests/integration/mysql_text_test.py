@@ -3,7 +3,7 @@ the right table. Method: store such values, and compare the copy and /health wit
 import json
 
 import pymysql
-from mysql_pipeline import ITEMS, GATE, main, mysql_only, numbers, only_on
+from mysql_pipeline import GATE, ITEMS, main, mysql_only, numbers, only_on
 from node import free_port
 from pipeline_process import weir
 from reading import read_to_end
@@ -364,6 +364,22 @@ def debeziums_placeholder_as_data_is_a_problem_until_a_read(shop):
     shop.source("update t set n = 2")
     shop.expect("select s, n from public.t", ("__debezium_unavailable_value", 2))
     shop.until(lambda: not shop.source_problems(), "the problem ends")
+
+
+@scenario
+def the_placeholder_counts_in_a_blob_and_during_a_read(shop):
+    shop.source(f"""create table t(id int primary key, b blob, secret text, n int);
+        insert into t select g, '__debezium_unavailable_value', '', 0 from {numbers(500)};
+        do get_lock('gate', 60)""")
+    shop.capture = {"format": "debezium", "snapshot.chunk_rows": 100,
+                    "snapshot.filter": {"shop.t": GATE}, "columns.mask": ["t.secret"]}
+    shop.run()
+    shop.await_events("t", 200)
+    shop.source("update t set b = '', secret = '__debezium_unavailable_value' where id = 1")
+    shop.settle()
+    assert not shop.source_problems()
+    shop.source("update t set n = 1 where id = 260")
+    shop.reports("shop.t", "column b to Debezium's placeholder")
 
 
 main()

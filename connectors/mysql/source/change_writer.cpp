@@ -25,6 +25,13 @@ bool ends_row_version(const table_definition& table, const row_cursor& rows) {
     return false;
 }
 
+bool shows_text(const cdc::column_rules& rules, const cdc::relation& table,
+                const cdc::column& column) {
+    const auto* change = rules.change_of(table, column);
+    return rules.captures(table, column) &&
+           (change == nullptr || change->is == cdc::column_change::kind::truncate);
+}
+
 bool may_be_versioned(const bound_table& table) {
     if (table.is_captured) return false;
     return !table.layout ||
@@ -414,14 +421,16 @@ void change_writer::write_captured_row(table_state& table, std::span<const cdc::
 void change_writer::check_placeholders(table_state& table) {
     const auto after = rows_.after();
     for (std::size_t index = 0; index < after.size(); ++index) {
-        const auto text = after[index].data;
-        if (text.size() < placeholder_.text().size() ||
-            !placeholder_.matches(connect::data::make_string(text)))
-            continue;
-        if (!rows_.before().empty() && !has_changed(rows_, index)) continue;
+        auto text = after[index].data;
+        if (text.size() < placeholder_.text().size()) continue;
+        if (text.starts_with("\\x")) text.remove_prefix(2);
+        if (!placeholder_.matches(connect::data::make_string(text))) continue;
+        // The readers have an unchanged value already, unless this change replaces a read's row.
+        if (!rows_.before().empty() && !has_changed(rows_, index) && table.reads.empty()) continue;
+        const auto& column = table.relation->columns[index];
+        if (!shows_text(with_.task.settings.events.columns, *table.relation, column)) continue;
         with_.events.note_difference(table,
-                                     "has a change that sets column " +
-                                         table.relation->columns[index].name +
+                                     "has a change that sets column " + column.name +
                                          " to Debezium's placeholder for an unchanged value, so "
                                          "its copies and views may lack that change",
                                      false);

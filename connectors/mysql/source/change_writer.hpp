@@ -51,8 +51,8 @@ class change_writer {
     void write_child_row(table_state& table, cdc::earlier_delivery delivered);
     void write_captured_row(table_state& table, std::span<const cdc::cell> before,
                             cdc::earlier_delivery delivered);
-    // Returns whether it has become a record.
     void check_placeholders(table_state& table);
+    // Returns whether it has become a record.
     bool write_change(const cdc::row_change& change, cdc::earlier_delivery delivered);
 
     tools with_;

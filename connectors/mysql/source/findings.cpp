@@ -277,6 +277,11 @@ class column_checker {
         // The writer finds its schemas by this id.
         relation.id = ++last_id_;
         const auto& schema = writer_->schema_of(relation);
+        if (schema.rows().columns.empty())
+            warn("tables",
+                 "the column rules leave no column of table " + relation.schema + "." +
+                     relation.table +
+                     "; include its columns as DATABASE.TABLE.COLUMN, or exclude the table");
         auto key = key_rule_problem(schema, options);
         if (key.empty()) key = key_rule_warning(schema, options.columns);
         for (const auto& each : {key, uncut_problem(schema, definition, options.columns)}) {
