@@ -595,4 +595,28 @@ def only_a_hiding_rule_applies_in_all_databases(shop):
     shop.expect("select * from crm.users", (1, "****"))
 
 
+def leaks_while_binary(shop, last):
+    shop.source(USERS)
+    shop.capture = {"columns.truncate": {"shop.users.email": 3}}
+    shop.after_backlog(f"""alter table users modify email varbinary(40);
+        insert into users values (2, 'private-2'); {last}""")
+    shop.reports("before a change of table shop.users", "the whole values of email")
+
+
+@scenario
+def whole_values_stay_a_problem_if_the_column_is_text_again(shop):
+    leaks_while_binary(shop, "alter table users modify email varchar(40)")
+
+
+@scenario
+def whole_values_stay_a_problem_if_their_table_is_dropped(shop):
+    leaks_while_binary(shop, "drop table users")
+
+
+@scenario
+def whole_values_stay_a_problem_if_their_table_is_replaced(shop):
+    leaks_while_binary(shop, """create table _users_old(id int primary key, email text);
+        rename table users to _users_del, _users_old to users""")
+
+
 main()

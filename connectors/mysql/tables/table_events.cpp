@@ -117,6 +117,17 @@ void table_events::adopt(table_state& table, const table_definition& definition,
         write_definition(table, json, begins_snapshot);
 }
 
+// DDL may end the cause of these problems, but the records keep the values.
+void table_events::keep_rule_problems(const table_state& table) {
+    if (!table.topic.has_any_records()) return;
+    const auto keep = [&](const std::string& problem) {
+        if (!problem.empty())
+            task_.note_doubt("before a change of table " + table.name.text() + ", " + problem);
+    };
+    keep(table.uncut_problem);
+    if (!task_.settings.accepts_differences) keep(table.key_rule_problem);
+}
+
 void table_events::check_fields(table_state& table, const cdc::relation& relation) {
     const auto& options = task_.settings.events;
     const auto& schema = task_.writer->schema_of(relation);
@@ -124,8 +135,12 @@ void table_events::check_fields(table_state& table, const cdc::relation& relatio
         if (std::exchange(problem, text) != text) task_.tables.note_status(table);
     };
     table.hidden_defaults = hidden_defaults(relation, schema, options);
-    note(table.uncut_problem, uncut_problem(schema, *table.definition, options.columns));
-    note(table.key_rule_problem, key_rule_problem(schema, options));
+    const auto uncut = uncut_problem(schema, *table.definition, options.columns);
+    const auto key_rule = key_rule_problem(schema, options);
+    if (uncut != table.uncut_problem || key_rule != table.key_rule_problem)
+        keep_rule_problems(table);
+    note(table.uncut_problem, uncut);
+    note(table.key_rule_problem, key_rule);
     const bool has_key = !table.definition->key.empty();
     const bool had_key = has_key || (table.topic.had_key && !task_.settings.accepts_differences);
     if (std::exchange(table.topic.had_key, had_key) != had_key) task_.tables.note_change(table);
@@ -302,6 +317,7 @@ void table_events::note_unknown_origin(const table_state& table, std::string_vie
 void table_events::renew(table_state& table, read_kind read) {
     const auto& settings = task_.settings;
     later_masks_.note_return(table);
+    if (table.is_present) keep_rule_problems(table);
     if (settings.snapshot.reads(table.name)) note_skipped_rows(table);
     if (settings.events.format == cdc::event_format::exact) {
         // Also if it is empty: without a truncate event, a sink takes the new id for a second
@@ -347,7 +363,10 @@ void table_events::remove(table_state& table, std::string_view cause) {
     if (!cause.empty() && table.definition &&
         task_.settings.events.format == cdc::event_format::exact)
         write_definition(table, removal_json(table, cause), false);
-    if (!cause.empty()) later_masks_.note_lost_name(table);
+    if (!cause.empty()) {
+        later_masks_.note_lost_name(table);
+        keep_rule_problems(table);
+    }
     table.is_present = false;
     table.is_dropped = !cause.empty();
     table.relation.reset();

@@ -81,6 +81,7 @@ class table_events {
     // Stores where its records go, and through which steps. Returns whether the destination may
     // lack deletes: it is a former one, or a step that may have dropped them is gone.
     bool note_route(table_state& table, const cdc::relation& relation) const;
+    void keep_rule_problems(const table_state& table);
     void check_fields(table_state& table, const cdc::relation& relation);
     void note_left_topic(const table_state& table);
     void follow_left_topic(table_state& table);
