@@ -604,4 +604,13 @@ def a_new_grandchild_has_the_new_parent_of_its_parent(shop):
         alter table c drop foreign key g; alter table m drop foreign key f""")
 
 
+@scenario
+@only_on("mariadb", "8.0", "8.4")
+def a_key_cascades_although_its_text_in_unicode_stays(shop):
+    column = "k varchar(5) character set cp932 collate cp932_bin"
+    misses_a_cascade(shop, f"""alter table p add {column} unique; update p set k = x'8790' limit 1;
+        alter table c add {column}, add foreign key(k) references p(k) on update set null;
+        update c set k = x'8790'""", "update p set k = x'81e0' where k is not null")
+
+
 main()

@@ -382,4 +382,28 @@ def the_placeholder_counts_in_a_blob_and_during_a_read(shop):
     shop.reports("shop.t", "column b to Debezium's placeholder")
 
 
+@scenario
+def the_end_of_a_field_collision_reads_the_table_again(shop):
+    shop.source("""create table t(id int primary key, 姓名 text, 地址 text);
+        insert into t values (1, 'name', 'address')""")
+    shop.target("create table t(id int primary key, __ text)")
+    shop.capture = {"format": "debezium", "field.name.adjustment.mode": "avro"}
+    shop.start_copy()
+    shop.reports("姓名")
+    shop.source("alter table t drop 地址")
+    shop.expect("select __ from t", "name")
+
+
+@scenario
+def a_shared_topic_stays_a_problem_after_the_drop_of_a_table(shop):
+    shop.source("""create table 注文(id int primary key); create table 顧客 like 注文;
+        insert into 注文 values (1); insert into 顧客 values (1)""")
+    shop.capture = {"format": "debezium"}
+    shop.run()
+    shop.await_events("__", 2)
+    shop.reports("share the topic")
+    shop.source("drop table 顧客")
+    shop.reports("shop.注文 has a topic with rows of shop.顧客")
+
+
 main()

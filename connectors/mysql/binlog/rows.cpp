@@ -73,6 +73,8 @@ bool row_cursor::open(const rows_event& rows, const row_layout& layout) {
     before_.resize(rows.op == cdc::operation::create ? 0 : count);
     after_.resize(rows.op == cdc::operation::remove ? 0 : count);
     documents_.assign(layout.stored.size(), {});
+    stored_texts_.assign(count, {});
+    former_texts_.assign(count, {});
     return true;
 }
 
@@ -80,9 +82,17 @@ bool row_cursor::next() {
     memory_.clear();
     flaws_.has_ambiguous_key = false;
     if (event_.op != cdc::operation::create) read_image(before_, false);
+    stored_texts_.swap(former_texts_);
     if (!flaws_.lossy_columns.empty()) flaws_.lossy_columns.clear();
     if (event_.op != cdc::operation::remove) read_image(after_, event_.has_json_changes);
     return !from_.has_failed();
+}
+
+bool row_cursor::has_changed(std::size_t column) const {
+    const auto& before = before_[column];
+    const auto& after = after_[column];
+    if (before.is != after.is || before.data != after.data) return true;
+    return after.is == cdc::cell::kind::text && former_texts_[column] != stored_texts_[column];
 }
 
 void row_cursor::read_image(std::vector<cdc::cell>& into, bool may_have_changes) {
@@ -167,6 +177,7 @@ std::string_view row_cursor::read_string(std::size_t index) {
         bytes = bytes.front() == 0 ? bytes.substr(1) : memory_.copy(plain);
     }
     if (const auto* letters = layout_->charsets[index]) {
+        stored_texts_[index] = bytes;
         bool is_lossy = false;
         const auto converted = letters->to_utf8(bytes, memory_, &is_lossy);
         if (is_lossy) flaws_.lossy_columns.insert(index);

@@ -45,6 +45,8 @@ class row_cursor {
     // Empty if the operation has no such image.
     std::span<const cdc::cell> before() const { return before_; }
     std::span<const cdc::cell> after() const { return after_; }
+    // For an update. Different bytes of a character set may have the same text in Unicode.
+    bool has_changed(std::size_t column) const;
     // Its lossy columns are those of after().
     const row_flaws& flaws() const { return flaws_; }
 
@@ -65,6 +67,9 @@ class row_cursor {
     std::vector<cdc::cell> after_;
     row_flaws flaws_;
     std::vector<std::string_view> documents_;  // by column: the binary JSON that was read last
+    // By column: the bytes of a text before its conversion, in the last image and the one before.
+    std::vector<std::string_view> stored_texts_;
+    std::vector<std::string_view> former_texts_;
 };
 
 }  // namespace weir::connectors::mysql

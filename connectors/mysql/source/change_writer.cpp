@@ -39,12 +39,6 @@ bool may_be_versioned(const bound_table& table) {
                               &column_definition::kind) > 0;
 }
 
-bool has_changed(const row_cursor& rows, std::size_t column) {
-    const auto& before = rows.before()[column];
-    const auto& after = rows.after()[column];
-    return before.is != after.is || before.data != after.data;
-}
-
 }  // namespace
 
 change_writer::change_writer(const tools& with)
@@ -349,7 +343,7 @@ void change_writer::follow_update() {
         with_.cascades.act(with_.cascades.graph().after_delete(table_->name), table_->name);
     std::vector<std::string> changed;
     for (const auto index : table_->referenced) {
-        if (has_changed(rows_, index))
+        if (rows_.has_changed(index))
             changed.push_back(table_->layout->definition.columns[index].name);
     }
     if (!changed.empty())
@@ -358,7 +352,7 @@ void change_writer::follow_update() {
 }
 
 void change_writer::write_child_row(table_state& table, cdc::earlier_delivery delivered) {
-    const auto is_changed = [&](std::size_t index) { return has_changed(rows_, index); };
+    const auto is_changed = [&](std::size_t index) { return rows_.has_changed(index); };
     const auto corrected = cascaded_.follow(
         {.table = table.id,
          .before = rows_.before(),
@@ -426,7 +420,7 @@ void change_writer::check_placeholders(table_state& table) {
         if (text.starts_with("\\x")) text.remove_prefix(2);
         if (!placeholder_.matches(connect::data::make_string(text))) continue;
         // The readers have an unchanged value already, unless this change replaces a read's row.
-        if (!rows_.before().empty() && !has_changed(rows_, index) && table.reads.empty()) continue;
+        if (!rows_.before().empty() && !rows_.has_changed(index) && table.reads.empty()) continue;
         const auto& column = table.relation->columns[index];
         if (!shows_text(with_.task.settings.events.columns, *table.relation, column)) continue;
         with_.events.note_difference(table,

@@ -271,6 +271,8 @@ result<> stream_run::check_writable() {
 result<> stream_run::fill(milliseconds timeout) {
     is_drained_ = false;
     if (auto watched = is_open() ? result<>() : watch_server(); !watched) return watched;
+    // Once per batch, because it visits all tables.
+    if (!is_open() && events_.has_removed_tables()) events_.follow_left_topics();
     auto end_us = task_.now_us + fill_us_max;
     const bool began_open = is_open();
     for (std::uint32_t steps = 1; !task_.is_batch_full(); ++steps) {

@@ -94,7 +94,11 @@ void table_events::adopt(table_state& table, const table_definition& definition,
     note_hidden_columns(table, options.columns);
     const auto is_used = [&](const auto& each) { return matches_rule(table, each.second); };
     if (std::erase_if(task_.rule_problems, is_used) > 0) task_.tables.note_status(table);
+    const auto former_collision = table.field_collision;
     check_fields(table, *table.relation);
+    if (!former_collision.empty() && former_collision != table.field_collision &&
+        table.topic.has_records)
+        repair(table, row_effect::changes_values, "has had two columns with one field");
     const auto& schema = task_.writer->schema_of(*table.relation);
     std::tie(table.topic.row_digest, table.topic.key_digest) =
         option_digests(*table.relation, schema, task_.settings);
@@ -202,6 +206,7 @@ void table_events::follow_left_topic(table_state& table) {
 }
 
 void table_events::follow_left_topics() {
+    has_removed_tables_ = false;
     left_topics_.clear();
     for (const auto& [name, table] : task_.tables.all())
         note_left_topic(table);
@@ -371,6 +376,7 @@ void table_events::remove(table_state& table, std::string_view cause) {
     table.is_dropped = !cause.empty();
     table.relation.reset();
     note_left_topic(table);
+    has_removed_tables_ = true;
     for (const auto& each : std::exchange(table.reads, {})) {
         if (!cause.empty()) history_.end(table, each, "the table was dropped or renamed");
     }

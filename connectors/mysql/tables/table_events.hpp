@@ -60,6 +60,8 @@ class table_events {
     void follow_key_problem(table_state& table);
     // Reports the tables whose topics have the rows of a table that is no longer captured.
     void follow_left_topics();
+    // Since the last such call.
+    bool has_removed_tables() const { return has_removed_tables_; }
     void note_activity(table_state& table, const cdc::table_activity& activity);
     // Before a repair: notes if snapshot.filter may keep it from reading rows that the topic has.
     void note_skipped_rows(table_state& table);
@@ -99,6 +101,7 @@ class table_events {
     kept_rows kept_rows_;
     later_masks later_masks_;
     std::multimap<std::string, table_name> left_topics_;  // with rows of absent tables
+    bool has_removed_tables_ = false;
     std::uint64_t last_version_ = 0;
 };
 
