@@ -355,6 +355,7 @@ class evolution_planner : plan_draft {
                 continue;
             }
             note_change(each.name, "");
+            out_.dropped_columns.push_back(each.name);
             const bool is_inherited = is_shared(each.name) && !is_partition_;
             drop_column(each.name);
             if (is_inherited && in_.now.find(each.name) != nullptr)
@@ -456,11 +457,14 @@ class evolution_planner : plan_draft {
         if (existing.is_generated || existing.is_always_identity ||
             (existing.is_required && !column.missing))
             return;
+        if (in_.has_other_writers && !column.missing) return;
         const auto value = column.missing ? "current_setting('weir.missing')::" + type : "NULL";
-        out_.steps.push_back(
-            {{"UPDATE " + in_.table->reference + " SET " + quote(column.name) + " = " + value +
-              " WHERE " + quote(column.name) + "::text IS DISTINCT FROM " + value + "::text"},
-             column.missing});
+        // Another shard may have added the column earlier, and written its own values since.
+        const auto is_outdated =
+            in_.has_other_writers ? " IS NULL" : "::text IS DISTINCT FROM " + value + "::text";
+        out_.steps.push_back({{"UPDATE " + in_.table->reference + " SET " + quote(column.name) +
+                               " = " + value + " WHERE " + quote(column.name) + is_outdated},
+                              column.missing});
     }
 
     // A captured table's topic keeps the records of the former type.

@@ -39,6 +39,7 @@ struct evolution_plan {
     std::vector<std::string> warnings;
     std::string obstacle;  // with schema.evolution = "none": what is missing, and its SQL
     std::vector<shared_column_change> shared_changes;
+    std::vector<std::string> dropped_columns;
     // Renamed by the user, while another column took the values under the former name.
     std::vector<std::string> displaced_columns;
     // The columns whose values an alias gives to another one, each with the name of that one.
@@ -71,6 +72,7 @@ struct evolution_input {
     bool keeps_history = false;         // see sink_options
     bool keeps_columns = false;         // that the source has dropped
     bool has_only_source_rows = false;  // so the source's next read of the table replaces them all
+    bool has_other_writers = false;     // so its columns have the values of other source tables too
     bool is_only_feed = true;           // no other task or topic of the sink writes the table
     std::map<std::string, std::int64_t> former_numbers = {};  // of the table's columns, at `before`
     later_columns later = {};

@@ -26,6 +26,10 @@ void read_schema_notes(const base::json::value& from, table_note& into) {
     into.awaits_load = from["awaits_load"].is_true();
     into.was_filled = from["filled"].is_true();
     into.removed = from["removed"].string();
+    for (const auto& each : from["dropped_columns"].items())
+        into.dropped_columns.emplace(each.string());
+    for (const auto& each : from["doubtful_columns"].items())
+        into.doubtful_columns.emplace(each.string());
     for (const auto& each : from["lost_columns"].items())
         into.lost_columns.insert(static_cast<std::int16_t>(number(each)));
     for (const auto& each : from["collated_columns"].items())
@@ -65,6 +69,10 @@ void write_schema_notes(const table_note& note, base::json::value& into) {
     if (note.has_repeated_rows) into.set("repeated_rows", true);
     if (note.awaits_load) into.set("awaits_load", true);
     if (note.was_filled) into.set("filled", true);
+    if (!note.dropped_columns.empty())
+        into.set("dropped_columns", value::array_of(note.dropped_columns));
+    if (!note.doubtful_columns.empty())
+        into.set("doubtful_columns", value::array_of(note.doubtful_columns));
     if (!note.lost_columns.empty()) into.set("lost_columns", value::array_of(note.lost_columns));
     if (!note.collated_columns.empty())
         into.set("collated_columns", value::array_of(note.collated_columns));
@@ -319,6 +327,14 @@ std::string skipped_data(const stored_table& feed, const table_note& note,
                " adds a row; to keep that, set insert.mode = \"insert\". Otherwise drop the table; "
                "if the topic has those results too, delete it and reset its writer; then " +
                reset;
+    // A reset would repeat the DDL that has erased the values.
+    if (!note.doubtful_columns.empty())
+        return "column " + base::join(note.doubtful_columns, ", ") + " of " + table +
+               " may have wrong values, because one of its sources has dropped or renamed a "
+               "column. Once all have the "
+               "same columns, run `weir snapshot` at each; then stop the sink, delete the table's "
+               "rows of " +
+               options.state_schema + ".notes, and resume it";
     if (!note.difference.empty()) return note.difference + "then " + reset;
     if (note.has_repeated_rows)
         return table +

@@ -424,12 +424,19 @@ void table_notes::note_written(noted_table& table, std::int64_t record_ms) {
     note_change(table);
 }
 
-void table_notes::note_writer(noted_table& table, std::string writer, std::string origin) {
-    auto& note = table.note;
-    const bool may_replace = std::exchange(note.follows_truncate, false) || note.writer.empty();
+void table_notes::check_writer(noted_table& table, const std::string& writer,
+                               const std::string& origin) {
+    const auto& note = table.note;
+    const bool may_replace = note.follows_truncate || note.writer.empty();
     // The names change with topic.prefix and the database's name, the origin with the slot.
     const bool is_same = note.writer == writer || (!origin.empty() && note.origin == origin);
-    note.has_several_writers |= !may_replace && !is_same;
+    if (!may_replace && !is_same) set(table, &table_note::has_several_writers);
+}
+
+void table_notes::note_writer(noted_table& table, std::string writer, std::string origin) {
+    check_writer(table, writer, origin);
+    auto& note = table.note;
+    note.follows_truncate = false;
     note.origin = std::move(origin);
     note.writer = std::move(writer);
     note_change(table);

@@ -76,6 +76,8 @@ class table_notes {
     }
     void note_written(noted_table& table, std::int64_t record_ms);
     void note_writer(noted_table& table, std::string writer, std::string origin);
+    // Only notices whether that writer is a further one.
+    void check_writer(noted_table& table, const std::string& writer, const std::string& origin);
     // Before the sink writes a row of a load that has no condition.
     database_result<void> note_loaded_row(noted_table& table, std::int64_t record_ms);
     // For an event without `exact`, where no truncate precedes a load.

@@ -386,6 +386,7 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
                         .keeps_columns = is_mysql && keep_columns(*this, feed, {before, now}),
                         .has_only_source_rows = options_.truncates && options_.deletes &&
                                                 !options_.keeps_history() && is_only_writer,
+                        .has_other_writers = !is_only_writer,
                         .is_only_feed = options_.is_only_task && table.feeds.size() == 1,
                         .former_numbers = former_numbers_of(feed),
                         .later = feed.later,
@@ -393,6 +394,8 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
                         .force = std::bind_front(on_refusal_, std::ref(feed))},
                        host_);
     if (!plan) return std::unexpected(plan.error());
+    if (known && now.is_exact && !is_only_writer)
+        check_shared_columns(notes_, feed, {before, now}, *plan);
     note_columns(feed, *plan);
     if (keys == key_change::may_delete_rows) {
         if (auto checked = check_key_loss(feed); !checked) return checked;

@@ -1,0 +1,100 @@
+"""Goal: the DDL of one shard keeps the values of another in their common copy, or is a problem.
+Method: merge two servers through one topic or two sinks, and migrate one after the other."""
+from mysql_pipeline import ITEMS, main
+from pipeline_process import weir
+from postgres_capture import component
+from sync_pair import EVOLVING, scenario
+
+MERGED = {**EVOLVING, "table": "shop.items"}
+
+
+def create_shards(shop, change="do 0", **options):
+    """Returns the second server, and the text of its source."""
+    east = shop.add_server()
+    east.sql(f"create database shop; use shop; {ITEMS} update items set id = id + 100; {change}")
+    shop.source(ITEMS)
+    shop.capture = {"tables": ["items"], **options}
+    return east, component("source", "east", {"dsn": east.dsn(), "format": "exact", **options},
+                           "mysql")
+
+
+def start_two_sinks(shop):
+    east, source = create_shards(shop)
+    shop.more = (source + shop.sink("copy", MERGED) +
+                 shop.sink("east_copy", {**MERGED, "from": ["east.*"]}))
+    shop.run()
+    shop.expect("select count(*) from shop.items", 6)
+    return east
+
+
+def reports_column(shop, name):
+    shop.until(lambda: f"column {name} of table shop.items may have wrong values"
+               in shop.weir.page("/health"), "the sink's problem")
+
+
+@scenario
+def a_rename_on_each_shard_keeps_all_values(shop):
+    east = start_two_sinks(shop)
+    shop.source("alter table items rename column s to t")
+    shop.expect("select id from shop.items where t = 'a'", 1)
+    east.sql("alter table shop.items rename column s to t")
+    shop.expect("select id from shop.items where t = 'a'", 1, 101)
+    assert "wrong values" not in shop.weir.page("/health")
+
+
+@scenario
+def a_column_that_one_shard_drops_and_adds_is_a_problem(shop):
+    start_two_sinks(shop)
+    shop.source("alter table items drop n; insert into items(id) values (4)")
+    shop.expect("select count(*) from shop.items", 7)
+    shop.restart()
+    shop.source("alter table items add n int")
+    reports_column(shop, "n")
+    for source in "shop", "east":
+        assert weir("snapshot", source, "shop.items", "--file", shop.weir.file).returncode == 0
+    shop.expect("select n from shop.items where id = 101", 10)
+    shop.weir.stop()
+    shop.target("delete from weir.notes where target_table = 'items'")
+    shop.run()
+    shop.source("insert into items(id) values (5)")
+    shop.expect("select id, n from shop.items where id in (1, 5, 101)",
+                (1, None), (5, None), (101, 10))
+    assert "wrong values" not in shop.weir.page("/health")
+
+
+@scenario
+def a_column_that_one_source_of_a_topic_drops_is_a_problem(shop):
+    east, source = create_shards(shop, topic="all.{table}")
+    shop.more = source + shop.sink("copy", {**MERGED, "from": ["all.*"]})
+    shop.run()
+    shop.expect("select count(*) from shop.items", 6)
+    shop.source("alter table items drop s; insert into items values (4, 4)")
+    shop.expect("select count(*) from shop.items", 7)
+    east.sql("insert into shop.items values (104, 4, 'd')")
+    reports_column(shop, "s")
+
+
+@scenario
+def a_further_source_with_fewer_columns_is_a_problem(shop):
+    _, source = create_shards(shop, "alter table items drop s", topic="all.{table}")
+    shop.more = shop.sink("copy", {**MERGED, "from": ["all.*"]})
+    shop.run()
+    shop.expect("select count(*) from shop.items", 3)
+    shop.more += source
+    shop.run()
+    shop.expect("select count(*) from shop.items", 6)
+    shop.source("insert into items values (4, 4, 'd')")
+    reports_column(shop, "s")
+
+
+@scenario
+def a_shared_copy_follows_a_wider_type_and_a_new_column(shop):
+    east = start_two_sinks(shop)
+    for server, key in (shop.server, 1), (east, 101):
+        server.sql(f"""alter table items modify n decimal(9, 4), add m int;
+            update items set n = 1.2345, m = id where id = {key}""", "shop")
+        shop.expect(f"select n::text from shop.items where id = {key}", "1.2345")
+    shop.expect("select m from shop.items where m is not null", 1, 101)
+
+
+main()
