@@ -4,6 +4,7 @@ import json
 
 from mysql_pipeline import FAMILY, ITEMS, SWAP, logs_cascades, main, only_on
 from mysql_server import PASSWORD
+from pipeline_process import weir
 from reading import read_to_end
 from sync_pair import scenario
 
@@ -611,6 +612,43 @@ def a_key_cascades_although_its_text_in_unicode_stays(shop):
     misses_a_cascade(shop, f"""alter table p add {column} unique; update p set k = x'8790' limit 1;
         alter table c add {column}, add foreign key(k) references p(k) on update set null;
         update c set k = x'8790'""", "update p set k = x'81e0' where k is not null")
+
+
+@scenario
+@only_on("mariadb", "8.0", "8.4")
+def unwrapping_drops_the_truncate_of_a_cascade(shop):
+    shop.source(FAMILY)
+    shop.capture = {"format": "debezium", "on_cascade": "reread",
+                    "smt": [{"type": "ExtractNewRecordState"}]}
+    shop.run()
+    shop.await_events("children", 4)
+    shop.source("delete from parents")
+    shop.reports("shop.children may keep outdated rows", "`weir reset shop`")
+    assert weir("reset", "shop", "--file", shop.weir.file, "--yes").returncode == 0
+    shop.settle()
+    shop.until(lambda: not shop.source_problems(), "the problem ends")
+
+
+@scenario
+@only_on("mariadb", "8.0", "8.4")
+def a_grant_hides_no_key_that_was_dropped_meanwhile(shop):
+    shop.use_own_server()
+    shop.source(f"""create table p(id int primary key); insert into p values (1);
+        create table m(k int primary key, constraint f foreign key(k) references p(id)
+            on delete cascade); insert into m values (1);
+        create table c(id int primary key, foreign key(id) references m(k) on delete cascade);
+        insert into c values (1); create user narrow identified by '{PASSWORD}';
+        grant replication slave, replication client on *.* to narrow;
+        grant select on shop.c to narrow; grant select on shop.marks to narrow""")
+    shop.capture = {"dsn": shop.server.dsn(user="narrow"), "tables": ["c", "marks"]}
+    shop.start_copy("c")
+    shop.reports("shop.m")
+    shop.source("delete from p")
+    shop.settle()
+    shop.weir.stop()
+    shop.source("grant select on shop.* to narrow; alter table m drop foreign key f")
+    shop.run()
+    shop.reports("shop.c may have changed without events")
 
 
 main()

@@ -615,8 +615,8 @@ def whole_values_stay_a_problem_if_their_table_is_dropped(shop):
 
 @scenario
 def whole_values_stay_a_problem_if_their_table_is_replaced(shop):
-    leaks_while_binary(shop, """create table _users_old(id int primary key, email text);
-        rename table users to _users_del, _users_old to users""")
+    leaks_while_binary(shop, """create table _users_ghk(id int primary key, email text);
+        rename table users to _users_del, _users_ghk to users""")
 
 
 main()

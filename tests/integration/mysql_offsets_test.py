@@ -4,7 +4,7 @@ import json
 import urllib.error
 
 from mysql_pipeline import ITEMS, main, only_on
-from sync_pair import scenario
+from sync_pair import EVOLVING, scenario
 
 
 def stop_at_offset(shop):
@@ -92,6 +92,22 @@ def an_offset_within_a_compressed_transaction_names_its_cause(shop):
                         "server_id": payload[3]}
     resume_at_offset(shop, stored)
     shop.stops("binlog_transaction_compression")
+
+
+@scenario
+def deleted_offsets_empty_no_copy_that_is_not_read_again(shop):
+    shop.source("create table t(id int primary key)")
+    shop.capture = {"snapshot.mode": "no_data"}
+    shop.more = shop.sink("copy", EVOLVING)
+    shop.run()
+    shop.until(lambda: "streaming from" in shop.weir.log(), "the source has a position")
+    shop.apply("t", "insert into t values (1)")
+    shop.weir.ask("PUT", "/connectors/shop/stop")
+    shop.until(lambda: shop.weir.state("shop") == "STOPPED", "the stop")
+    shop.weir.ask("DELETE", "/connectors/shop/offsets")
+    shop.weir.ask("PUT", "/connectors/shop/resume")
+    shop.reports("shop.t", "do not allow reading it")
+    shop.apply("t", "insert into t values (2)")
 
 
 main()

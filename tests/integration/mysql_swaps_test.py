@@ -457,13 +457,13 @@ def a_swap_gives_a_new_json_column_an_invalid_default(shop):
 
 @scenario
 def only_an_inclusion_that_names_a_helper_table_captures_it(shop):
-    shop.source(ITEMS + """create table _a_old like items; insert into _a_old select * from items;
-        create table _b_old like items; insert into _b_old select * from items""")
-    for tables in ({"table.include.list": "shop.(.*|_a_old)"},
-                   {"tables": ["shop.*", "shop._a_old", "!other._b_old"]}):
+    shop.source(ITEMS + """create table _a_del like items; insert into _a_del select * from items;
+        create table _b_del like items; insert into _b_del select * from items""")
+    for tables in ({"table.include.list": "shop.(.*|_a_del)"},
+                   {"tables": ["shop.*", "shop._a_del", "!other._b_del"]}):
         shop.capture = tables
-        shop.start_copy("_a_old", "items")
-        assert shop.target("select to_regclass('shop._b_old')") == [(None,)]
+        shop.start_copy("_a_del", "items")
+        assert shop.target("select to_regclass('shop._b_del')") == [(None,)]
         shop.weir.stop()
 
 

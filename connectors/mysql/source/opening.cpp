@@ -406,7 +406,7 @@ void opening::follow_earlier_start(table_state& table) {
         task_.tables.note_status(table);
     }
     if (!lost_changes_.empty()) {
-        if (is_first_ && !table.topic.row_digest.empty()) events_.masks().follow_options(table);
+        if (is_first_) events_.follow_rules(table);
         return events_.reload(table, lost_changes_);
     }
     if (!is_first_) return;
@@ -483,8 +483,7 @@ void opening::survey() {
         follow_server_change(table, each);
         if (table.is_present) continue;
         const bool reads = !is_takeover && settings.snapshot.reads(each.name);
-        if (!reads && !is_takeover && !starts_over_ && table.topic.has_records &&
-            !table.is_dropped) {
+        if (!reads && !is_takeover && table.topic.has_records && !table.is_dropped) {
             events_.resume_unread(table);
             continue;
         }

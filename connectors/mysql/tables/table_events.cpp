@@ -263,17 +263,20 @@ void table_events::write_definition(table_state& table, const std::string& json,
     task_.tables.note_change(table);
 }
 
-// Unwrapping drops the event too, but without `exact` the next row has a header in its place.
+// Unwrapping drops the event too. Without `exact`, the worker makes up for that after a reset.
 bool table_events::check_truncate(table_state& table) {
     const auto& options = task_.settings.events;
     const auto steps = kept_rows_.steps_of(table);
     const bool unwraps = (steps.skipped & cdc::operation_bit('t')) != 0;
-    if (steps.filters.empty() && !(unwraps && options.format == cdc::event_format::exact))
-        return true;
-    note_difference(table,
-                    "may keep outdated rows in its topic, because a step of `smt` may drop its "
-                    "truncate events; remove that step first",
-                    true);
+    const bool needs_removal =
+        !steps.filters.empty() || (unwraps && options.format == cdc::event_format::exact);
+    if (!needs_removal && (!unwraps || task_.stored.replaces_rows)) return true;
+    note_difference(
+        table,
+        std::string("may keep outdated rows in its topic, because a step of `smt` may drop its "
+                    "truncate events") +
+            (needs_removal ? "; remove that step first" : ""),
+        true);
     return false;
 }
 
@@ -284,8 +287,9 @@ void table_events::truncate(table_state& table) {
     if (table.topic.has_records) {
         const auto relation = describe(table);
         task_.writer->truncate(relation, task_.place());
-        if (!check_truncate(table)) return;
+        // Sinks may follow it even if a step drops it.
         kept_rows_.check_truncate(table);
+        if (!check_truncate(table)) return;
     }
     table.topic.skipped = 0;
     table.topic.was_truncated |= table.topic.has_records;
@@ -502,6 +506,12 @@ void table_events::follow_filter(table_state& table) {
         table.topic.filter_digest = std::move(filter);
         task_.tables.note_change(table);
     }
+}
+
+void table_events::follow_rules(table_state& table) {
+    if (table.topic.row_digest.empty()) return;
+    check_fields(table, describe(table));
+    later_masks_.follow_options(table);
 }
 
 void table_events::follow_options(table_state& table) {

@@ -56,6 +56,8 @@ class table_events {
     void reload(table_state& table, const std::string& reason);
     // Repairs the table if its records were written under other options.
     void follow_options(table_state& table);
+    // For a table that is read again anyway: only notes what its records may show in clear.
+    void follow_rules(table_state& table);
     // Repairs the table if its key problem has ended.
     void follow_key_problem(table_state& table);
     // Reports the tables whose topics have the rows of a table that is no longer captured.
