@@ -59,7 +59,7 @@ weir_integration_tests(sync sync_history sync_schema sync_changes sync_rows sync
   sync_ownership_source sync_ownership_sink sync_verbs sync_source sync_dump sync_structure
   sync_keys sync_parents sync_parts sync_relatives sync_verdicts sync_cutover smt_debezium)
 weir_integration_tests("sync;full_only"
-  sync_versions sync_lost_rows sync_unwrapped sync_hidden sync_random cutovers)
+  sync_versions sync_lost_rows sync_unwrapped sync_hidden sync_random sync_shards cutovers)
 weir_integration_tests("sync;cluster;full_only" sync_cluster)
 weir_integration_tests("sync;kafka;full_only" sync_kafka sync_cuts)
 weir_integration_tests(views

@@ -1,5 +1,8 @@
 """Goal: the DDL of one shard keeps the values of another in their common copy, or is a problem.
 Method: merge two servers through one topic or two sinks, and migrate one after the other."""
+import json
+import re
+
 from mysql_pipeline import ITEMS, main
 from pipeline_process import weir
 from postgres_capture import component
@@ -25,6 +28,10 @@ def start_two_sinks(shop):
     shop.run()
     shop.expect("select count(*) from shop.items", 6)
     return east
+
+
+def problems(shop):
+    return json.loads(shop.weir.page("/health")).get("problems", [])
 
 
 def reports_column(shop, name):
@@ -53,8 +60,9 @@ def a_column_that_one_shard_drops_and_adds_is_a_problem(shop):
     for source in "shop", "east":
         assert weir("snapshot", source, "shop.items", "--file", shop.weir.file).returncode == 0
     shop.expect("select n from shop.items where id = 101", 10)
+    [statement] = re.findall("UPDATE .*?;", " ".join(problems(shop)))
     shop.weir.stop()
-    shop.target("delete from weir.notes where target_table = 'items'")
+    shop.target(statement)
     shop.run()
     shop.source("insert into items(id) values (5)")
     shop.expect("select id, n from shop.items where id in (1, 5, 101)",
@@ -62,28 +70,51 @@ def a_column_that_one_shard_drops_and_adds_is_a_problem(shop):
     assert "wrong values" not in shop.weir.page("/health")
 
 
-@scenario
-def a_column_that_one_source_of_a_topic_drops_is_a_problem(shop):
-    east, source = create_shards(shop, topic="all.{table}")
-    shop.more = source + shop.sink("copy", {**MERGED, "from": ["all.*"]})
-    shop.run()
-    shop.expect("select count(*) from shop.items", 6)
-    shop.source("alter table items drop s; insert into items values (4, 4)")
-    shop.expect("select count(*) from shop.items", 7)
-    east.sql("insert into shop.items values (104, 4, 'd')")
-    reports_column(shop, "s")
-
-
-@scenario
-def a_further_source_with_fewer_columns_is_a_problem(shop):
-    _, source = create_shards(shop, "alter table items drop s", topic="all.{table}")
+def start_one_topic(shop, east_change="do 0", own_change="do 0"):
+    """The second source joins after the first has had its change."""
+    east, source = create_shards(shop, east_change, topic="all.{table}")
     shop.more = shop.sink("copy", {**MERGED, "from": ["all.*"]})
     shop.run()
     shop.expect("select count(*) from shop.items", 3)
+    shop.source(f"{own_change}; insert into items(id) values (4)")
+    shop.expect("select count(*) from shop.items", 4)
     shop.more += source
     shop.run()
-    shop.expect("select count(*) from shop.items", 6)
-    shop.source("insert into items values (4, 4, 'd')")
+    shop.expect("select count(*) from shop.items", 7)
+    return east
+
+
+@scenario
+def one_source_of_a_topic_drops_no_column_of_the_other(shop):
+    start_one_topic(shop)
+    shop.source("alter table items drop s; insert into items values (5, 5)")
+    shop.expect("select id, s from shop.items where id in (5, 101)", (5, None), (101, "a"))
+
+
+@scenario
+def a_further_source_with_fewer_columns_drops_none(shop):
+    start_one_topic(shop, "alter table items drop s")
+    shop.expect("select id, s from shop.items where id in (1, 101)", (1, "a"), (101, None))
+
+
+@scenario
+def the_sources_of_a_topic_may_number_columns_differently(shop):
+    change = "alter table items add x int after id"
+    start_one_topic(shop, change, change)
+    shop.expect("select x, n, s from shop.items where id in (1, 101)", *2 * [(None, 10, "a")])
+
+
+@scenario
+def a_source_that_lags_narrows_no_type(shop):
+    start_one_topic(shop, "alter table items modify n decimal(14, 2)",
+                    "alter table items modify n decimal(16, 4); update items set n = 1.2345")
+    shop.expect("select n::text from shop.items where id = 1", "1.2345")
+
+
+@scenario
+def a_type_that_may_lose_the_values_of_a_shard_is_a_problem(shop):
+    start_two_sinks(shop)
+    shop.source("update items set s = null; alter table items modify s date")
     reports_column(shop, "s")
 
 

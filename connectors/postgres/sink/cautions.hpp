@@ -13,6 +13,8 @@ inline bool may_name_large_object(std::string_view type) {
 
 // Whether each value of the first type keeps its meaning in the second.
 bool widens(std::pair<std::string_view, std::string_view> types);
+// Whether Postgres converts each value to the second type as MySQL does, and without a loss.
+bool holds_values(const outline_column& before, const outline_column& now);
 // Whether the column has a time zone, and this type has none.
 bool takes_for_utc(const target_column& column, std::string_view type);
 // Whether the column may round a value of this type.

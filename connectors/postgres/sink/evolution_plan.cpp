@@ -199,8 +199,13 @@ class evolution_planner : plan_draft {
                 add_with_aliases(each);
             else if (earlier == nullptr && is_exact_)
                 reset_column(each);
-            else if (earlier != nullptr && (!earlier->has_type_of(each) || is_replaced()))
+            else if (earlier != nullptr && (!earlier->has_type_of(each) || is_replaced()) &&
+                     !keeps_wider_type(each))
                 retype(*earlier, each);
+            // The last definition was that of a shard which has added the column earlier.
+            if (was_stored && earlier != nullptr && is_exact_ && in_.has_other_writers &&
+                in_.before->id != in_.now.id && each.is_required)
+                reset_column(each);
             if (was_stored && in_.before != nullptr) fill_from_alias(each, earlier);
             const bool is_key = std::ranges::count(in_.now.key, each.name) > 0;
             if (is_exact_ && earlier != nullptr && earlier->is_required && !each.is_required &&
@@ -473,6 +478,13 @@ class evolution_planner : plan_draft {
         if (!in_.has_events) return reset;
         return "delete the table's topic, which loses its history; run `weir snapshot`, and " +
                reset;
+    }
+
+    // Another shard may be ahead, or may never narrow its column.
+    bool keeps_wider_type(const outline_column& column) {
+        return in_.has_other_writers && is_exact_ &&
+               holds_values(column,
+                            {.name = column.name, .type = stored(column.name)->declared_type});
     }
 
     void retype(const outline_column& earlier, const outline_column& column) {

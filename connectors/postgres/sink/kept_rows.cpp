@@ -2,53 +2,10 @@
 
 #include <algorithm>
 
-#include "base/text/lists.hpp"
-#include "base/text/numbers.hpp"
 #include "connectors/postgres/sink/cautions.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
-
-// "numeric(6,2)" has 4 digits before the point and 2 after it. A length counts as `whole`.
-struct sized_type {
-    std::string name;
-    int whole = 0;
-    int fraction = 0;
-};
-
-sized_type sized(std::string_view type) {
-    if (type == "smallint") return {"numeric", 5};
-    if (type == "integer") return {"numeric", 10};
-    if (type == "bigint") return {"numeric", 19};
-    if (type == "date") return {"timestamp without time zone"};
-    const auto open = type.find('(');
-    const auto close = type.find(')', open);
-    if (close == type.npos) return {std::string(type)};
-    const auto parts = base::split(type.substr(open + 1, close - open - 1), ',');
-    const auto number = [&](std::size_t at) {
-        return at < parts.size() ? base::parse_number<int>(parts[at]).value_or(0) : 0;
-    };
-    return {std::string(type.substr(0, open)).append(type.substr(close + 1)), number(0) - number(1),
-            number(1)};
-}
-
-// Whether Postgres converts each value to the second type as MySQL does, and without a loss.
-bool holds_values(const outline_column& before, const outline_column& now) {
-    if (before.has_type_of(now)) return true;
-    const auto from = sized(before.type);
-    // Postgres writes the text of most types in its own way, and pads bits on the right.
-    if (now.type == "text") return from.name == "numeric" || from.name == "character varying";
-    if (from.name == "bit") return false;
-    if (widens({before.type, now.type})) return true;
-    // The size of an integer type says what it needs, and not what it can hold.
-    if (!now.type.contains('(')) return false;
-    const auto to = sized(now.type);
-    // The text of a number may also have a sign, a zero before the point, and the point.
-    if (from.name == "numeric" && to.name == "character varying")
-        return to.whole >=
-               1 + std::max(from.whole, 1) + (from.fraction > 0 ? 1 + from.fraction : 0);
-    return to.name == from.name && to.whole >= from.whole && to.fraction >= from.fraction;
-}
 
 // The source's next read repairs only the rows that it still has.
 void note_erased_values(table_set& tables, table_feed& feed, const outline_change& change) {

@@ -49,29 +49,6 @@ database_result<std::string> find_folded_namesake(sql_session& target, table_set
 
 }  // namespace
 
-void check_shared_columns(table_notes& notes, table_feed& feed, const outline_change& change,
-                          const evolution_plan& plan) {
-    const auto& [before, now] = change;
-    const bool is_same_table = before.id == now.id;
-    auto& dropped = feed.noted->note.dropped_columns;
-    const auto former = dropped;
-    dropped.insert(plan.dropped_columns.begin(), plan.dropped_columns.end());
-    for (const auto& each : before.columns) {
-        if (is_same_table && each.number != 0 &&
-            std::ranges::count(now.columns, each.number, &outline_column::number) == 0)
-            dropped.insert(each.name);
-    }
-    // After the definition of another source, a renamed column looks like a dropped and a new one.
-    const bool may_rename = !is_same_table && !plan.dropped_columns.empty();
-    for (const auto& each : now.columns) {
-        const bool may_be_renamed = may_rename && before.find(each.name) == nullptr;
-        if (dropped.erase(each.name) == 0 && !may_be_renamed) continue;
-        if (feed.noted->note.doubtful_columns.insert(each.name).second)
-            notes.note_change(*feed.noted);
-    }
-    if (dropped != former) notes.note_change(*feed.noted);
-}
-
 void report_shared_table(table_set& tables, table_feed& feed) {
     const auto& stored = feed.stored;
     if (!tables.is_shared(feed)) return;

@@ -24,9 +24,4 @@ bool is_from_mysql(const weir_record& record);
 database_result<void> check_folded_names(sql_session& target, table_set& tables, table_feed& feed,
                                          const outline_change& change);
 
-// For a table with other writers, whose values go with a column that the feed's source drops. It is
-// a problem if a later column takes its place.
-void check_shared_columns(table_notes& notes, table_feed& feed, const outline_change& change,
-                          const evolution_plan& plan);
-
 }  // namespace weir::connectors::postgres

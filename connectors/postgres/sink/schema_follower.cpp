@@ -112,8 +112,11 @@ database_result<void> schema_follower::define(table_feed& feed, const weir_recor
     const auto writer = std::string(source_member(record, "name")) + "/" +
                         std::string(source_member(record, "db")) + "/" +
                         std::to_string(outline->id);
-    // The first definition of a further source must not drop the columns of the others.
     tables_.notes().check_writer(*feed.noted, writer, origin);
+    // Two sources may give their tables one id, and their columns different numbers.
+    if (const auto& note = feed.noted->note;
+        feed.outline && note.has_several_writers && note.writer != writer)
+        feed.outline->id = 0;
     const bool has_two_keys = outline->primary_key || (feed.outline && feed.outline->primary_key);
     const auto former_key = primary_key_name(*feed.table);
     const bool has_moved =

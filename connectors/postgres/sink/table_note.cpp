@@ -4,6 +4,7 @@
 
 #include "base/text/lists.hpp"
 #include "connectors/postgres/sink/outline.hpp"
+#include "connectors/postgres/sink/target_database.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -330,11 +331,14 @@ std::string skipped_data(const stored_table& feed, const table_note& note,
     // A reset would repeat the DDL that has erased the values.
     if (!note.doubtful_columns.empty())
         return "column " + base::join(note.doubtful_columns, ", ") + " of " + table +
-               " may have wrong values, because one of its sources has dropped or renamed a "
-               "column. Once all have the "
-               "same columns, run `weir snapshot` at each; then stop the sink, delete the table's "
-               "rows of " +
-               options.state_schema + ".notes, and resume it";
+               " may have wrong values, because one of its sources has changed its columns. Once "
+               "all have the same columns, run `weir snapshot` at each; then stop the sink, and "
+               "run: UPDATE " +
+               state_table(options, "notes") +
+               " SET definition = (definition::jsonb - 'doubtful_columns')::json WHERE "
+               "target_schema = " +
+               connection::literal(feed.target.schema) +
+               " AND target_table = " + connection::literal(feed.target.table) + ";";
     if (!note.difference.empty()) return note.difference + "then " + reset;
     if (note.has_repeated_rows)
         return table +

@@ -83,7 +83,7 @@ struct table_note {
     std::map<std::string, std::int64_t> target_numbers = {};
     // The attnums of the columns that it has lost through the definition of a relative.
     std::set<std::int16_t> lost_columns = {};
-    std::set<std::string> doubtful_columns = {};  // see check_shared_columns()
+    std::set<std::string> doubtful_columns = {};  // see shared_columns.hpp
     std::set<std::string> dropped_columns = {};  // by its source, while the table had other writers
     std::set<std::int16_t> collated_columns = {};  // attnums: a definition has named a collation
     std::string removed = {};                      // from the source: "dropped" or "renamed"

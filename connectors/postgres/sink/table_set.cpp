@@ -9,6 +9,7 @@
 #include "connectors/postgres/sink/field_lists.hpp"
 #include "connectors/postgres/sink/kept_rows.hpp"
 #include "connectors/postgres/sink/namesakes.hpp"
+#include "connectors/postgres/sink/shared_columns.hpp"
 #include "connectors/postgres/sink/type_checks.hpp"
 
 namespace weir::connectors::postgres {
@@ -335,6 +336,26 @@ std::string table_set::find_exposure(const table_feed& feed, const table_outline
     return out.empty() ? find_misspelt_exclusion(outline, options_, topic, is_first) : out;
 }
 
+database_result<table_set::key_plan> table_set::plan_key(table_feed& feed,
+                                                         const outline_change& change,
+                                                         const weir_record& record) {
+    auto& table = *feed.table;
+    const auto& [before, now] = change;
+    const bool has_other_key =
+        table.writer && before.key != now.key &&
+        (now.is_view || (feed.has_events && feed.noted->is_copy &&
+                         table.writer->table().index_for(now.key) == nullptr));
+    const auto is_empty = has_other_key ? has_no_rows(table) : false;
+    if (!is_empty) return std::unexpected(is_empty.error());
+    // The sink has asked the user to delete the rows with the old key.
+    if (*is_empty && now.is_view) notes_.mend(*feed.noted);
+    const auto keys = has_other_key ? key_change_for(feed, record, *is_empty) : key_change::waits;
+    const bool is_first_load = has_other_key && now.is_view && feed.noted->began_empty;
+    const auto are_rows_uncommitted = is_first_load ? has_only_own_rows(table) : false;
+    if (!are_rows_uncommitted) return std::unexpected(are_rows_uncommitted.error());
+    return key_plan{keys, *is_empty, *are_rows_uncommitted};
+}
+
 database_result<void> table_set::fit(table_feed& feed, const table_outline& outline,
                                      const weir_record& record) {
     auto& table = *feed.table;
@@ -354,22 +375,18 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
     if (!table.writer && !feed.stored.definition.empty())
         host_.warn("table " + table.name.text() +
                    " is gone with its rows; to get them again, run weir snapshot");
-    const bool has_other_key =
-        table.writer && known && before.key != now.key &&
-        (now.is_view || (feed.has_events && feed.noted->is_copy &&
-                         table.writer->table().index_for(now.key) == nullptr));
-    const auto is_empty = has_other_key ? has_no_rows(table) : false;
-    if (!is_empty) return std::unexpected(is_empty.error());
-    // The sink has asked the user to delete the rows with the old key.
-    if (*is_empty && now.is_view) notes_.mend(*feed.noted);
-    const auto keys = has_other_key ? key_change_for(feed, record, *is_empty) : key_change::waits;
-    const bool is_first_load = has_other_key && now.is_view && feed.noted->began_empty;
-    const auto are_rows_uncommitted = is_first_load ? has_only_own_rows(table) : false;
-    if (!are_rows_uncommitted) return std::unexpected(are_rows_uncommitted.error());
+    const auto key = known ? plan_key(feed, {before, now}, record) : key_plan();
+    if (!key) return std::unexpected(key.error());
     const auto shard = table.writer && known && now.is_exact ? shard_of(feed) : "";
     if (!shard) return std::unexpected(shard.error());
     const bool is_only_writer =
         !is_shared(feed) && !feed.noted->note.has_several_writers && shard->empty();
+    shared_columns shards(*this, feed, {before, now},
+                          {.has_other_writers = !is_only_writer, .is_mysql = is_mysql});
+    if (auto checked = shards.check_changes(database_.session()); !checked) return checked;
+    // The other sources of the topic still need a dropped column, unless a rule hides it.
+    const bool keeps_columns = (is_mysql && keep_columns(*this, feed, {before, now})) ||
+                               (feed.noted->note.has_several_writers && now.omitted.empty());
     auto plan = evolve(database_,
                        {.name = table.name,
                         .table = table.writer ? &table.writer->table() : nullptr,
@@ -378,12 +395,12 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
                         .mode = options_.evolution,
                         .type_of = {},
                         .parent = *parent ? &**parent : nullptr,
-                        .is_empty = *is_empty,
-                        .keys = keys,
-                        .are_rows_uncommitted = *are_rows_uncommitted,
+                        .is_empty = key->is_empty,
+                        .keys = key->change,
+                        .are_rows_uncommitted = key->are_rows_uncommitted,
                         .has_events = feed.has_events,
                         .keeps_history = options_.keeps_history(),
-                        .keeps_columns = is_mysql && keep_columns(*this, feed, {before, now}),
+                        .keeps_columns = keeps_columns,
                         .has_only_source_rows = options_.truncates && options_.deletes &&
                                                 !options_.keeps_history() && is_only_writer,
                         .has_other_writers = !is_only_writer,
@@ -394,10 +411,9 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
                         .force = std::bind_front(on_refusal_, std::ref(feed))},
                        host_);
     if (!plan) return std::unexpected(plan.error());
-    if (known && now.is_exact && !is_only_writer)
-        check_shared_columns(notes_, feed, {before, now}, *plan);
+    shards.check_names(*plan);
     note_columns(feed, *plan);
-    if (keys == key_change::may_delete_rows) {
+    if (key->change == key_change::may_delete_rows) {
         if (auto checked = check_key_loss(feed); !checked) return checked;
     }
     if (!plan->steps.empty()) {

@@ -138,6 +138,13 @@ class table_set {
     void forget_unsure_defaults(table_feed& feed, table_outline& outline);
     void use_field_defaults(const table_feed& feed, const connect::data::row_types& types,
                             table_outline& outline);
+    struct key_plan {
+        key_change change = key_change::waits;
+        bool is_empty = false;  // see evolution_input
+        bool are_rows_uncommitted = false;
+    };
+    database_result<key_plan> plan_key(table_feed& feed, const outline_change& change,
+                                       const weir_record& record);
     std::optional<table_outline> outline_before(const table_feed& feed,
                                                 const table_outline& now) const;
     std::vector<table_outline> waiting_partitions(const table_feed& feed);

@@ -1,0 +1,122 @@
+"""Goal: a rolling migration of Postgres shards keeps their common copy right, or is a problem.
+Method: merge two databases through two sinks or one topic, and alter one after the other."""
+import contextlib
+import itertools
+
+from postgres_capture import component
+from sync_edits import problem
+from sync_pair import EVOLVING, Database, main, scenario
+
+ITEMS = "create table items(id int primary key, a text); insert into items values ({}, 'a')"
+BASIC = {"schema.evolution": "basic"}
+
+
+@contextlib.contextmanager
+def two_shards(sync, sink, shares_topic=False):
+    """Returns a function that runs a statement on a shard, and waits until the copy has it."""
+    capture = {"topic": "all.{table}"} if shares_topic else {}
+    sink = {**sink, "from": ["all.*"]} if shares_topic else sink
+    keys = itertools.count(1000)
+
+    def run(index, statement):
+        key = next(keys)
+        shards[index](statement)
+        shards[index](f"insert into items(id) values ({key})")
+        sync.expect(f"select id from items where id = {key}", key)
+    with contextlib.closing(Database(sync.source.server, sync.name + "_east")) as east:
+        shards = sync.source, east
+        for key, each in enumerate(shards):
+            each(ITEMS.format(key))
+        more = component("source", "east", {"dsn": east.dsn, "format": "exact",
+                                            "slot.name": sync.name + "_east", **capture})
+        if not shares_topic:
+            more += sync.sink("east_copy", {**sink, "from": ["east.*"]})
+        sync.start(sink, capture, more=more)
+        sync.expect("select count(*) from items", 2)
+        yield run
+        sync.weir.stop()
+
+
+def migrate(run, statement):
+    run(0, statement)
+    run(1, "select")
+    run(1, statement)
+
+
+@scenario
+def equal_defaults_fill_all_rows(sync):
+    with two_shards(sync, EVOLVING) as run:
+        run(0, "alter table items add b boolean not null default true, add c int")
+        run(0, "update items set b = false, c = 7 where id = 0")
+        run(1, "select")
+        run(1, "alter table items add b boolean not null default true, add c int")
+        sync.expect("select id, b, c from items where b is not true or c is not null",
+                    (0, False, 7))
+        assert "wrong values" not in sync.weir.page("/health")
+
+
+@scenario
+def different_defaults_are_a_problem(sync):
+    with two_shards(sync, EVOLVING) as run:
+        migrate(run, "alter table items add at timestamptz default now()")
+        problem(sync, "east_copy", "column at of .* may have wrong values")
+
+
+@scenario
+def a_second_copy_of_a_renamed_column_is_a_problem(sync):
+    with two_shards(sync, BASIC) as run:
+        migrate(run, "alter table items rename a to b")
+        problem(sync, "east_copy", "column b of .* may have wrong values")
+
+
+@scenario
+def a_rename_in_a_shared_topic_is_a_problem(sync):
+    with two_shards(sync, BASIC, shares_topic=True) as run:
+        run(0, "alter table items rename a to b")
+        problem(sync, "copy", "column b of .* may have wrong values")
+
+
+@scenario
+def a_kept_column_whose_name_returns_is_a_problem(sync):
+    with two_shards(sync, BASIC) as run:
+        run(0, "alter table items drop a")
+        run(0, "alter table items add a text")
+        problem(sync, "copy", "column a of .* may have wrong values")
+
+
+@scenario
+def a_default_fills_the_rows_of_each_source_of_a_topic(sync):
+    with two_shards(sync, EVOLVING, shares_topic=True) as run:
+        migrate(run, "alter table items add b boolean not null default true")
+        sync.expect("select distinct b from items", True)
+        assert "wrong values" not in sync.weir.page("/health")
+
+
+@scenario
+def a_default_that_may_overwrite_a_null_is_a_problem(sync):
+    with two_shards(sync, EVOLVING) as run:
+        run(0, "alter table items add n int default 5")
+        run(0, "update items set n = null where id = 0")
+        run(1, "alter table items add n int default 5")
+        problem(sync, "east_copy", "column n of .* may have wrong values")
+
+
+@scenario
+def a_name_that_returns_in_a_shared_topic_is_a_problem(sync):
+    with two_shards(sync, EVOLVING, shares_topic=True) as run:
+        run(1, "alter table items add n int")
+        for change in "drop a", "add a text":
+            migrate(run, f"alter table items {change}")
+        problem(sync, "copy", "column a.* may have wrong values")
+
+
+@scenario
+def a_copy_keeps_a_type_without_a_limit(sync):
+    with two_shards(sync, EVOLVING) as run:
+        migrate(run, "alter table items add n numeric")
+        run(1, "update items set n = 1.2345 where id = 1")
+        run(0, "alter table items alter n type numeric(10, 2)")
+        sync.expect("select n::text from items where id = 1", "1.2345")
+
+
+main()
