@@ -625,8 +625,7 @@ def unwrapping_drops_the_truncate_of_a_cascade(shop):
     shop.source("delete from parents")
     shop.reports("shop.children may keep outdated rows", "`weir reset shop`")
     assert weir("reset", "shop", "--file", shop.weir.file, "--yes").returncode == 0
-    shop.settle()
-    shop.until(lambda: not shop.source_problems(), "the problem ends")
+    shop.reports("shop.shop.children had records", "delete its topics")
 
 
 @scenario

@@ -256,9 +256,10 @@ std::vector<std::string> table_schema::omitted_fields() const {
 const weir_schema* table_schema::make_row(const row_schemas& rows, bool known) const {
     std::vector<std::pair<std::string_view, const weir_schema*>> fields;
     fields.reserve(rows.columns.size());
-    for (const auto& each : rows.columns)
-        fields.emplace_back(with_.book.keep(field_name(of_.columns[each.index].name)),
-                            field_schema(each, known || each.in_identity));
+    for (const auto& each : rows.columns) {
+        const auto name = with_.book.keep(field_name(of_.columns[each.index].name));
+        fields.emplace_back(name, field_schema(each, known || each.in_identity));
+    }
     auto hints = row_hints(omitted_fields(), with_.options.values);
     if (with_.options.format == event_format::exact)
         hints.emplace_back(connect::data::exact_hint, "");
@@ -323,8 +324,8 @@ const weir_schema* table_schema::make_flat(const row_schemas& rows) const {
     for (const auto& each : rows.columns) {
         const auto& column = of_.columns[each.index];
         const schema_change change{.optional = !each.required};
-        fields.emplace_back(with_.book.keep(field_name(column.name)),
-                            with_.book.variant(*each.with.schema, change));
+        const auto name = with_.book.keep(field_name(column.name));
+        fields.emplace_back(name, with_.book.variant(*each.with.schema, change));
     }
     const auto& fixed = with_.fixed;
     fields.emplace_back("__deleted", fixed.text_optional);

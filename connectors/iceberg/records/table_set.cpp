@@ -88,7 +88,8 @@ result<> table_set::discover(const std::string& topic) {
     auto& state = topics_[topic];
     auto names = context_.options.likely_tables(topic);
     const auto guess_count = names.size();
-    names.insert(names.end(), hints_[topic].begin(), hints_[topic].end());
+    const auto& hints = hints_[topic];
+    names.insert(names.end(), hints.begin(), hints.end());
     for (std::size_t index = 0; index < names.size(); ++index) {
         if (index < guess_count && !state.tables.empty()) continue;
         const auto found = open(table_name(names[index]), &topic);
@@ -193,7 +194,8 @@ result<table*> table_set::feed(const std::string& topic, const table_name& name,
         context_.waits.host().info("created table " + name.text());
     }
     if (!found || *found == nullptr) return found;
-    return with_value(attach_late(**found, topic), *found);
+    const auto attached = attach_late(**found, topic);
+    return with_value(attached, *found);
 }
 
 std::vector<std::string> table_set::topics_of(const table& fed) const {

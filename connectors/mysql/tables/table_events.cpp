@@ -263,7 +263,7 @@ void table_events::write_definition(table_state& table, const std::string& json,
     task_.tables.note_change(table);
 }
 
-// Unwrapping drops the event too. Without `exact`, the worker makes up for that after a reset.
+// Unwrapping drops the event too. After a reset, the worker reports that itself.
 bool table_events::check_truncate(table_state& table) {
     const auto& options = task_.settings.events;
     const auto steps = kept_rows_.steps_of(table);

@@ -634,8 +634,8 @@ database_result<void> schema_follower::settle_parts(const std::vector<table_feed
     };
     for (auto* each : feeds) {
         if (each->has_parts || each->noted == nullptr || !each->outline) continue;
-        if (auto done = note(each, constraints_.restore(*each, !loads.loading.empty())); !done)
-            return done;
+        auto restored = constraints_.restore(*each, !loads.loading.empty());
+        if (auto done = note(each, std::move(restored)); !done) return done;
         if (lacks_parts(*each)) due.push_back(each);
     }
     if (!loads.loading.empty()) return {};
@@ -649,7 +649,10 @@ database_result<void> schema_follower::settle_parts(const std::vector<table_feed
             if (!part_builder::has_work(*each, stage)) continue;
             each->table->is_outdated = true;
             auto done = tables_.refresh(*each->table);
-            if (done && each->table->writer) done = note(each, builder_.mirror(*each, stage));
+            if (done && each->table->writer) {
+                auto mirrored = builder_.mirror(*each, stage);
+                done = note(each, std::move(mirrored));
+            }
             if (!done) return done;
             each->table->is_outdated = true;
         }
@@ -661,7 +664,10 @@ database_result<void> schema_follower::settle_parts(const std::vector<table_feed
         if (!each->outline->parts || std::ranges::none_of(*each->outline->parts, is_generated))
             continue;
         auto done = tables_.refresh(*each->table);
-        if (done && each->table->writer) done = note(each, builder_.check_generated(*each));
+        if (done && each->table->writer) {
+            auto checked = builder_.check_generated(*each);
+            done = note(each, std::move(checked));
+        }
         if (!done) return done;
     }
     for (auto* each : due)
