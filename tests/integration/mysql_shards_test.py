@@ -85,16 +85,19 @@ def start_one_topic(shop, east_change="do 0", own_change="do 0"):
 
 
 @scenario
-def one_source_of_a_topic_drops_no_column_of_the_other(shop):
-    start_one_topic(shop)
+def a_column_that_one_source_of_a_topic_drops_is_a_problem(shop):
+    east = start_one_topic(shop)
     shop.source("alter table items drop s; insert into items values (5, 5)")
-    shop.expect("select id, s from shop.items where id in (5, 101)", (5, None), (101, "a"))
+    shop.expect("select count(*) from shop.items", 8)
+    east.sql("insert into shop.items values (104, 4, 'd')")
+    reports_column(shop, "s")
 
 
 @scenario
-def a_further_source_with_fewer_columns_drops_none(shop):
+def a_further_source_with_fewer_columns_is_a_problem(shop):
     start_one_topic(shop, "alter table items drop s")
-    shop.expect("select id, s from shop.items where id in (1, 101)", (1, "a"), (101, None))
+    shop.source("insert into items values (5, 5, 'e')")
+    reports_column(shop, "s")
 
 
 @scenario

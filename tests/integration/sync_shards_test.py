@@ -119,4 +119,14 @@ def a_copy_keeps_a_type_without_a_limit(sync):
         sync.expect("select n::text from items where id = 1", "1.2345")
 
 
+@scenario
+def a_default_replaces_no_null_of_a_shard_that_allows_it(sync):
+    with two_shards(sync, EVOLVING, shares_topic=True) as run:
+        migrate(run, "alter table items add n int not null default 5")
+        run(1, "alter table items alter n drop not null")
+        run(1, "update items set n = null where id = 1")
+        run(0, "alter table items add other int")
+        sync.expect("select id from items where n is null", 1)
+
+
 main()

@@ -204,7 +204,7 @@ class evolution_planner : plan_draft {
                 retype(*earlier, each);
             // The last definition was that of a shard which has added the column earlier.
             if (was_stored && earlier != nullptr && is_exact_ && in_.has_other_writers &&
-                in_.before->id != in_.now.id && each.is_required)
+                in_.before->id != in_.now.id && each.is_required && earlier->is_required)
                 reset_column(each);
             if (was_stored && in_.before != nullptr) fill_from_alias(each, earlier);
             const bool is_key = std::ranges::count(in_.now.key, each.name) > 0;

@@ -56,8 +56,8 @@ database_result<bool> shared_columns::may_lack_default(sql_session& target,
     const auto& table = feed_.table->writer->table();
     const auto& stored = table.columns[*table.index_of(column.name)];
     // A null is either another source's value, or in a row that this source has written meanwhile.
-    const auto has_null =
-        column.is_required ? false : has_row(target, table, stored.quoted + " IS NULL");
+    const bool is_required = column.is_required && (earlier == nullptr || earlier->is_required);
+    const auto has_null = is_required ? false : has_row(target, table, stored.quoted + " IS NULL");
     if (!has_null || *has_null || earlier != nullptr) return has_null;
     return has_row(target, table,
                    "NOT EXISTS (SELECT FROM " + table.reference + " WHERE " + stored.quoted +

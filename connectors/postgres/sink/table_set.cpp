@@ -384,9 +384,6 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
     shared_columns shards(*this, feed, {before, now},
                           {.has_other_writers = !is_only_writer, .is_mysql = is_mysql});
     if (auto checked = shards.check_changes(database_.session()); !checked) return checked;
-    // The other sources of the topic still need a dropped column, unless a rule hides it.
-    const bool keeps_columns = (is_mysql && keep_columns(*this, feed, {before, now})) ||
-                               (feed.noted->note.has_several_writers && now.omitted.empty());
     auto plan = evolve(database_,
                        {.name = table.name,
                         .table = table.writer ? &table.writer->table() : nullptr,
@@ -400,7 +397,7 @@ database_result<void> table_set::fit(table_feed& feed, const table_outline& outl
                         .are_rows_uncommitted = key->are_rows_uncommitted,
                         .has_events = feed.has_events,
                         .keeps_history = options_.keeps_history(),
-                        .keeps_columns = keeps_columns,
+                        .keeps_columns = is_mysql && keep_columns(*this, feed, {before, now}),
                         .has_only_source_rows = options_.truncates && options_.deletes &&
                                                 !options_.keeps_history() && is_only_writer,
                         .has_other_writers = !is_only_writer,
