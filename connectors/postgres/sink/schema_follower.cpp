@@ -634,8 +634,8 @@ database_result<void> schema_follower::settle_parts(const std::vector<table_feed
     };
     for (auto* each : feeds) {
         if (each->has_parts || each->noted == nullptr || !each->outline) continue;
-        auto restored = constraints_.restore(*each, !loads.loading.empty());
-        if (auto done = note(each, std::move(restored)); !done) return done;
+        const auto restored = constraints_.restore(*each, !loads.loading.empty());
+        if (auto done = note(each, restored); !done) return done;
         if (lacks_parts(*each)) due.push_back(each);
     }
     if (!loads.loading.empty()) return {};
@@ -650,8 +650,8 @@ database_result<void> schema_follower::settle_parts(const std::vector<table_feed
             each->table->is_outdated = true;
             auto done = tables_.refresh(*each->table);
             if (done && each->table->writer) {
-                auto mirrored = builder_.mirror(*each, stage);
-                done = note(each, std::move(mirrored));
+                const auto mirrored = builder_.mirror(*each, stage);
+                done = note(each, mirrored);
             }
             if (!done) return done;
             each->table->is_outdated = true;
@@ -665,8 +665,8 @@ database_result<void> schema_follower::settle_parts(const std::vector<table_feed
             continue;
         auto done = tables_.refresh(*each->table);
         if (done && each->table->writer) {
-            auto checked = builder_.check_generated(*each);
-            done = note(each, std::move(checked));
+            const auto checked = builder_.check_generated(*each);
+            done = note(each, checked);
         }
         if (!done) return done;
     }
