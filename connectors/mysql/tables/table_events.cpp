@@ -287,9 +287,12 @@ void table_events::truncate(table_state& table) {
     if (table.topic.has_records) {
         const auto relation = describe(table);
         task_.writer->truncate(relation, task_.place());
-        // Sinks may follow it even if a step drops it.
-        kept_rows_.check_truncate(table);
-        if (!check_truncate(table)) return;
+        const bool passes = check_truncate(table);
+        // After unwrapping, sinks follow a header in its place.
+        const bool has_header = task_.settings.events.format != cdc::event_format::exact &&
+                                kept_rows_.steps_of(table).filters.empty();
+        if (passes || has_header) kept_rows_.check_truncate(table);
+        if (!passes) return;
     }
     table.topic.skipped = 0;
     table.topic.was_truncated |= table.topic.has_records;
