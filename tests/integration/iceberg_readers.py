@@ -251,6 +251,8 @@ def spark():
             "driver.extraClassPath": ":".join(jars), "sql.warehouse.dir": directory,
             "sql.session.timeZone": "UTC", "sql.caseSensitive": "true",
             "sql.shuffle.partitions": "1",
+            # Spark's Arrow needs Netty's access to memory, which is off by default on Java 25.
+            "driver.extraJavaOptions": "--sun-misc-unsafe-memory-access=allow",
             "sql.extensions": "org.apache.iceberg.spark.extensions.IcebergSparkSessionExtensions"}
         with SparkSession.builder.config(
                 map={f"spark.{key}": value for key, value in settings.items()}

@@ -12,6 +12,15 @@ pip=("$python" -m pip install -q --disable-pip-version-check)
 if [ "${1:-}" = --spark ]; then
   command -v java > /dev/null || { echo "SKIPPED: java is not installed" >&2; exit 77; }
   "${pip[@]}" pyspark==4.1.4 >&2 # 4.1, as in iceberg-spark.xml
+  hadoop=$(tests/peers/jars.sh hadoop)
+  jars=$("$python" -c 'import pyspark; print(pyspark.__path__[0])')/jars
+  for part in api runtime; do
+    for jar in "$hadoop/hadoop-client-$part"-*.jar; do
+      [ ! -e "$jars/${jar##*/}" ] || continue
+      rm "$jars/hadoop-client-$part"-*.jar
+      cp "$jar" "$jars"
+    done
+  done
 elif [ "${1:-}" = --clickhouse ]; then
   "${pip[@]}" --only-binary :all: chdb-core==26.12.0 >&2
 fi
