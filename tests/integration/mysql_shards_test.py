@@ -1,6 +1,5 @@
 """Goal: the DDL of one shard keeps the values of another in their common copy, or is a problem.
 Method: merge two servers through one topic or two sinks, and migrate one after the other."""
-import json
 import re
 
 from mysql_pipeline import ITEMS, main
@@ -30,10 +29,6 @@ def start_two_sinks(shop):
     return east
 
 
-def problems(shop):
-    return json.loads(shop.weir.page("/health")).get("problems", [])
-
-
 def reports_column(shop, name):
     shop.until(lambda: f"column {name} of table shop.items may have wrong values"
                in shop.weir.page("/health"), "the sink's problem")
@@ -60,7 +55,7 @@ def a_column_that_one_shard_drops_and_adds_is_a_problem(shop):
     for source in "shop", "east":
         assert weir("snapshot", source, "shop.items", "--file", shop.weir.file).returncode == 0
     shop.expect("select n from shop.items where id = 101", 10)
-    [statement] = re.findall("UPDATE .*?;", " ".join(problems(shop)))
+    [statement] = re.findall("UPDATE .*?;", shop.weir.trace("copy"))
     shop.weir.stop()
     shop.target(statement)
     shop.run()

@@ -91,12 +91,14 @@ void cascade_watch::follow_unreadable_keys() {
         const auto former = std::exchange(table.unread_keys, causes[name]);
         task_.tables.note_change(table);
         if (!table.topic.has_records || former.empty()) continue;
-        const bool has_missed = std::ranges::any_of(former, hid_cascades);
-        const auto end = read_binlog_end(*task_.server);
-        if (has_missed || !end)
-            events_.repair(table, row_effect::replaces_rows, unread_keys_reason);
-        else
-            table.keys_read_at = *end;  // The stream may yet bring the drop of such a key.
+        if (std::ranges::none_of(former, hid_cascades)) {
+            // The stream may yet bring the drop of such a key.
+            if (const auto end = read_binlog_end(*task_.server)) {
+                table.keys_read_at = *end;
+                continue;
+            }
+        }
+        events_.repair(table, row_effect::replaces_rows, unread_keys_reason);
     }
 }
 
