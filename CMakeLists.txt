@@ -16,6 +16,7 @@ set(WEIR_SANITIZE "" CACHE STRING "Sanitizers, comma separated, as clang names t
 option(WEIR_FUZZ "Build the libFuzzer targets" OFF)
 option(WEIR_PROGRAM "As a subproject, also build the program and its connectors" OFF)
 
+find_package(Python3 REQUIRED COMPONENTS Interpreter)
 include(cmake/toolchain.cmake)
 include(cmake/folder.cmake)
 include(cmake/tests.cmake)

@@ -1,19 +1,21 @@
 // Declares instances of standard templates that most units use, so that std_instances.cpp compiles
-// them once. Only the precompiled headers of the release build include this file.
+// them once. Only the precompiled headers include this file.
 #pragma once
 
 #include <charconv>
+#include <cstddef>
 #include <map>
 #include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
-// The list names private members, which differ between releases of libstdc++.
-#if _GLIBCXX_RELEASE == 12
 #ifndef WEIR_INSTANCE
 #define WEIR_INSTANCE extern template
 #endif
+
+// The lists name private members, which differ between releases of libstdc++.
+#if _GLIBCXX_RELEASE == 12
 // For functions that allocate or copy, where inlining gains little. Other units skip their bodies.
 #define WEIR_CALLED_INSTANCE WEIR_INSTANCE __attribute__((noinline))
 #define WEIR_CALLED_MEMBER extern template __attribute__((noinline))
@@ -82,5 +84,34 @@ WEIR_INSTANCE void __to_chars_10_impl(char*, unsigned, unsigned long) noexcept;
 
 #undef WEIR_CALLED_MEMBER
 #undef WEIR_CALLED_INSTANCE
-#undef WEIR_INSTANCE
+#elif _GLIBCXX_RELEASE == 16
+#include <format>
+
+namespace std {
+
+WEIR_INSTANCE class basic_string<char>;
+WEIR_INSTANCE class basic_string_view<char>;
+WEIR_INSTANCE class vector<byte>;
+WEIR_INSTANCE class vector<char>;
+WEIR_INSTANCE class vector<string>;
+WEIR_INSTANCE class vector<string_view>;
+WEIR_INSTANCE struct _Vector_base<byte, allocator<byte>>;
+WEIR_INSTANCE struct _Vector_base<string, allocator<string>>;
+WEIR_INSTANCE string::basic_string(const char*, const allocator<char>&);
+WEIR_INSTANCE void string::_M_construct(const char*, const char*, forward_iterator_tag);
+WEIR_INSTANCE void __detail::__to_chars_10_impl(char*, unsigned, unsigned) noexcept;
+WEIR_INSTANCE void __detail::__to_chars_10_impl(char*, unsigned, unsigned long) noexcept;
+
+// <chrono> makes every unit instantiate all of std::format, which Weir does not use. libstdc++
+// exports these two instances, but declares them only for C++20.
+namespace __format {
+extern template _Sink_iter<char> __do_vformat_to<char, 1>(_Sink_iter<char>, string_view,
+                                                          format_context&);
+extern template _Sink_iter<wchar_t> __do_vformat_to<wchar_t, 1>(_Sink_iter<wchar_t>, wstring_view,
+                                                                wformat_context&);
+}  // namespace __format
+
+}  // namespace std
 #endif
+
+#undef WEIR_INSTANCE

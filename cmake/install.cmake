@@ -32,7 +32,6 @@ install(DIRECTORY examples/plugin examples/embedded DESTINATION share/weir/examp
         COMPONENT program PATTERN build EXCLUDE PATTERN data EXCLUDE)
 install(DIRECTORY dashboards DESTINATION share/weir COMPONENT program)
 
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 install(CODE "execute_process(COMMAND ${Python3_EXECUTABLE} \"${packaging}/doc_links.py\"
               \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}\" COMMAND_ERROR_IS_FATAL ANY)"
         COMPONENT program)

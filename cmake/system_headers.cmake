@@ -2,7 +2,6 @@
 # files the time at which it was built, so Ninja takes the old objects for current, and clang then
 # refuses the precompiled headers. Every source includes an empty stamp, which system_headers.py
 # touches at the start of a build if it finds such a change.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 set(stamp ${PROJECT_BINARY_DIR}/system_headers.h)
 weir_targets_below(${PROJECT_SOURCE_DIR} targets)
 add_custom_target(weir_system_headers BYPRODUCTS ${stamp}

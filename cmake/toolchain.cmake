@@ -21,6 +21,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   add_compile_options(-Wno-error=maybe-uninitialized -Wno-error=array-bounds
                       -Wno-error=stringop-overflow -Wno-error=stringop-overread
                       -Wno-error=free-nonheap-object -Wno-error=invalid-pch)
+  # The compiler collects its garbage only above 1 GiB. The output is the same.
+  add_compile_options(--param=ggc-min-heapsize=1048576)
   add_link_options(-fuse-ld=lld -B/usr/lib/llvm-19/bin)
 else()
   add_compile_options(-Wno-missing-designated-field-initializers)

@@ -18,7 +18,6 @@ foreach(target ${targets})
   set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
 endforeach()
 file(WRITE ${PROJECT_BINARY_DIR}/unity-targets.txt "${lines}")
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 execute_process(COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_LIST_DIR}/unity.py
                         ${PROJECT_BINARY_DIR}
                 INPUT_FILE ${PROJECT_BINARY_DIR}/unity-targets.txt

@@ -1,4 +1,3 @@
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 set(archive ${CMAKE_CURRENT_BINARY_DIR}/page_archive.c)
 add_custom_command(OUTPUT ${archive}
   COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/embed.py

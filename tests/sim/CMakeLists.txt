@@ -11,7 +11,6 @@ target_link_libraries(weir_sim PRIVATE weir_simulation)
 
 # The planted program has its own copies of some sources, and the linker takes the first definition.
 # If the library has inlined a planted function into another source, add that one to plant.py.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_custom_command(OUTPUT planted.cpp DEPENDS plant.py DEPFILE planted.d
   COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/plant.py planted.cpp
           ${PROJECT_SOURCE_DIR}/broker)
@@ -21,6 +20,8 @@ target_compile_options(weir_sim_planted PRIVATE -O0 -Wno-misleading-indentation)
 target_link_options(weir_sim_planted PRIVATE LINKER:--allow-multiple-definition)
 set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/planted.cpp PROPERTIES
   SKIP_UNITY_BUILD_INCLUSION ON)
+weir_prefer_optimized_instances(weir_sim)
+weir_prefer_optimized_instances(weir_sim_planted)
 set_target_properties(weir_sim weir_sim_planted PROPERTIES
   RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 

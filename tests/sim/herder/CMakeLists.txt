@@ -14,6 +14,7 @@ set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/planted.cpp PROPERTIES
 
 foreach(program weir_herder_sim weir_herder_sim_planted)
   weir_unoptimized(${program})
+  weir_prefer_optimized_instances(${program})
   target_link_libraries(${program} PRIVATE weir_herder_simulation)
   set_target_properties(${program} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 endforeach()
