@@ -2,6 +2,7 @@
 # Installs packages, builds and runs one tier of tests. tests/README.md describes the tiers.
 #   tests/run.sh                  every feature, on the release build, and the lint
 #   tests/run.sh --sanitize       the tests of C++ code under ASan and UBSan
+#   tests/run.sh --sanitize-build only builds those
 #   tests/run.sh --full [LABEL]   all tests, or those with the label, at their full length
 # The output ends with the slowest parts and ctest's summary. CTEST_ARGS is passed to ctest, for
 # example "-R log".
@@ -10,11 +11,11 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 case "$#:$*" in
   0:) presets=(release) ;;
-  1:--sanitize | "2:--full sanitize") presets=(debug) ;;
+  1:--sanitize | 1:--sanitize-build | "2:--full sanitize") presets=(debug) ;;
   "2:--full tsan") presets=(tsan) ;;
   1:--full) presets=(release debug tsan) ;;
   "2:--full "*) presets=(release) ;;
-  *) echo "usage: tests/run.sh [--sanitize | --full [LABEL]]" >&2; exit 2 ;;
+  *) echo "usage: tests/run.sh [--sanitize | --sanitize-build | --full [LABEL]]" >&2; exit 2 ;;
 esac
 label=${2:-}
 if [ -n "$label" ] && ! grep -qF "| \`$label\` |" <(sed -n '/^## Labels/,/^## /p' tests/README.md)
@@ -43,21 +44,25 @@ timed() {
   "${@:2}"
   steps+=("$((SECONDS - began)):$1")
 }
-timed "package installation" ./tests/setup.sh "${1:---tests}"
-# One ctest run covers all builds.
-tests=build/tests
-mkdir -p $tests
-: > $tests/CTestTestfile.cmake
+tier=${1:---tests}
+timed "package installation" ./tests/setup.sh "${tier%-build}"
+subdirs=()
 for preset in "${presets[@]}"; do
   targets=()
   [ "$preset" != release ] || targets=(cli/all weir_lint_inputs)
   for folder in ${folders[$preset]}; do
     targets+=("$folder/all")
-    echo "subdirs(\"../$preset/$folder\")" >> $tests/CTestTestfile.cmake
+    subdirs+=("../$preset/$folder")
   done
   cmake --preset "$preset" > /dev/null
   timed "$preset build" cmake --build --preset "$preset" --target "${targets[@]}"
 done
+[ "$tier" != --sanitize-build ] || exit 0
+
+# One ctest run covers all builds.
+tests=build/tests
+mkdir -p $tests
+printf 'subdirs("%s")\n' "${subdirs[@]}" > $tests/CTestTestfile.cmake
 
 if [[ ${presets[0]} = release && -z $label${CTEST_ARGS:-} ]]; then
   # Uses the CPU time that the tests leave. The test "lint" then repeats only what has failed.
