@@ -20,7 +20,7 @@ weir_connector(postgres
   database/open_transactions.cpp database/opening.cpp database/session.cpp database/table_parts.cpp
   database/used_types.cpp sink/cautions.cpp sink/check.cpp sink/column_history.cpp
   sink/constraint_keeper.cpp sink/evolution.cpp sink/evolution_plan.cpp sink/field_lists.cpp
-  sink/hidden_columns.cpp sink/kept_rows.cpp sink/shared_columns.cpp
+  sink/hidden_columns.cpp sink/kept_rows.cpp sink/shared_columns.cpp sink/source_columns.cpp
   sink/keyless_loads.cpp sink/later_columns.cpp
   sink/options.cpp sink/other_writers.cpp sink/outline.cpp sink/parent_names.cpp
   sink/parent_parts.cpp sink/part_builder.cpp sink/part_sql.cpp sink/plan_draft.cpp

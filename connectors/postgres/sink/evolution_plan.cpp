@@ -180,11 +180,7 @@ class evolution_planner : plan_draft {
         for (const auto* each : former_keys)
             add("ALTER TABLE " + (each->owner.empty() ? in_.name.quoted() : each->owner) +
                 " DROP CONSTRAINT " + quote(each->constraint));
-        const bool has_relatives =
-            in_.table->has_children ||
-            std::ranges::any_of(columns_, [](const auto& each) { return !each.owner.empty(); });
-        // Without an order, its relatives may still have rows with the old names to write.
-        if (is_exact_ && is_full_ && (!has_relatives || in_.now.is_ordered)) {
+        if (is_exact_ && is_full_ && may_rename_columns(*in_.table, in_.now)) {
             drop_columns();
             rename_columns(*this);
         } else if (is_exact_) {
@@ -454,7 +450,7 @@ class evolution_planner : plan_draft {
         // A relative may have added it with a type that the source has changed since.
         const bool is_of_relative = in_.mode == evolution_mode::mirror && is_shared(column.name);
         if ((is_of_relative || out_.later.unused.contains(column.name)) &&
-            existing.declared_type != in_.type_of(column)) {
+            existing.declared_type != in_.type_of(column) && !keeps_wider_type(column)) {
             retype({.name = column.name, .type = existing.declared_type}, column);
             type = in_.type_of(column);
         }
@@ -462,7 +458,7 @@ class evolution_planner : plan_draft {
         if (existing.is_generated || existing.is_always_identity ||
             (existing.is_required && !column.missing))
             return;
-        if (in_.has_other_writers && !column.missing) return;
+        if (in_.has_other_writers && (!column.missing || column.change == column_ddl::none)) return;
         const auto value = column.missing ? "current_setting('weir.missing')::" + type : "NULL";
         // Another shard may have added the column earlier, and written its own values since.
         const auto is_outdated =
@@ -585,6 +581,13 @@ class evolution_planner : plan_draft {
 };
 
 }  // namespace
+
+// Without an order, its relatives may still have rows with the old names to write.
+bool may_rename_columns(const target_table& table, const table_outline& now) {
+    const auto is_inherited = [](const auto& each) { return !each.owner.empty(); };
+    return now.is_ordered ||
+           (!table.has_children && std::ranges::none_of(table.columns, is_inherited));
+}
 
 evolution_plan plan_evolution(const evolution_input& input) {
     return evolution_planner(input).run();

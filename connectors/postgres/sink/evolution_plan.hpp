@@ -85,6 +85,9 @@ struct evolution_input {
     std::function<bool(const std::string&)> has_collation = {};
 };
 
+// Otherwise even `full` keeps a dropped column, and copies the values of a renamed one.
+bool may_rename_columns(const target_table& table, const table_outline& now);
+
 evolution_plan plan_evolution(const evolution_input& input);
 
 }  // namespace weir::connectors::postgres

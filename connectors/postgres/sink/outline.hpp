@@ -23,6 +23,15 @@ enum class nondeterminism : std::uint8_t {
     now
 };
 
+// How a column differs from the last definition of the same source table.
+enum class column_ddl : std::uint8_t {
+    unknown,
+    none,
+    added,
+    renamed,
+    replaced  // another column has had its name
+};
+
 struct outline_column {
     std::string name;
     std::string type;
@@ -41,6 +50,7 @@ struct outline_column {
     nondeterminism nondeterministic = nondeterminism::none;
     // Without `exact`, `type` has no modifier. The encoding may show the digits after the point.
     std::optional<std::int16_t> digits = {};
+    column_ddl change = column_ddl::unknown;  // only while its definition is being applied
 
     const std::string& base_type() const { return base.empty() ? type : base; }
     // A domain may be replaced by another of the same name.

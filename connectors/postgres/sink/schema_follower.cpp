@@ -4,6 +4,7 @@
 
 #include "connect/cdc/model/origin_header.hpp"
 #include "connect/data/reload_headers.hpp"
+#include "connectors/postgres/sink/namesakes.hpp"
 #include "connectors/postgres/sink/part_sql.hpp"
 
 namespace weir::connectors::postgres {
@@ -19,6 +20,11 @@ constexpr std::int64_t retry_pause_factor = 10;
 std::string origin_in(const weir_record& record, std::int64_t table) {
     const auto origin = header_text(record, origin_header);
     return origin.empty() ? "" : std::string(origin) + "/" + std::to_string(table);
+}
+
+std::string writer_of(const weir_record& record, std::int64_t table) {
+    return std::string(source_member(record, "name")) + "/" +
+           std::string(source_member(record, "db")) + "/" + std::to_string(table);
 }
 
 bool is_partition(const table_outline& outline) {
@@ -42,6 +48,22 @@ std::unexpected<database_error> replaced_parent(const table_feed& feed) {
 std::string primary_key_name(const sink_table& table) {
     const auto* key = table.writer ? table.writer->table().primary_key() : nullptr;
     return key == nullptr ? "" : key->constraint;
+}
+
+// Marks the changes since the writer's own last definition, and returns its new numbers.
+column_numbers compare_columns(table_feed& feed, const std::string& writer, table_outline& outline,
+                               const weir_record& record) {
+    const auto& note = feed.noted->note;
+    // Two sources may give their tables one id, and their columns different numbers.
+    if (feed.outline && note.has_several_writers && note.writer != writer) feed.outline->id = 0;
+    if (is_from_mysql(record)) return {};
+    column_numbers known;
+    if (const auto found = note.source_numbers.find(writer); found != note.source_numbers.end())
+        known = found->second;
+    else if (feed.outline && feed.outline->is_exact && feed.outline->id == outline.id)
+        known = numbers_of(*feed.outline, note.history);
+    if (!known.empty()) mark_changes(known, outline);
+    return next_numbers(std::move(known), outline);
 }
 
 }  // namespace
@@ -93,6 +115,7 @@ database_result<void> schema_follower::define(table_feed& feed, const weir_recor
     auto text = definition.dump();
     const bool is_changed = text != feed.stored.definition || !feed.noted->note.removed.empty();
     auto origin = origin_in(record, outline->id);
+    const auto writer = writer_of(record, outline->id);
     feed.is_replaying = tables_.is_replayed(feed, record);
     has_work_ |= feed.is_replaying;
     if (is_changed) {
@@ -100,6 +123,8 @@ database_result<void> schema_follower::define(table_feed& feed, const weir_recor
         if (done) done = drop_namesake(feed, *outline, header_text(record, origin_header));
         if (done) done = follow_parents(feed, *outline, text);
         if (done) done = follow_rename(feed, *outline, origin);
+        // The parents of another shard have other OIDs, which is no move.
+        if (done) tables_.notes().check_writer(*feed.noted, writer, origin);
         if (done && is_followed(feed)) done = leave_former(feed, {*feed.outline, *outline});
         if (done) done = detach_siblings(*outline, origin);
         // The definition of a relative may have altered the table.
@@ -109,14 +134,8 @@ database_result<void> schema_follower::define(table_feed& feed, const weir_recor
         tables_.hidden().note_definition(tables_, feed, *outline);
     }
     check_lost_columns(feed, *outline);
-    const auto writer = std::string(source_member(record, "name")) + "/" +
-                        std::string(source_member(record, "db")) + "/" +
-                        std::to_string(outline->id);
     tables_.notes().check_writer(*feed.noted, writer, origin);
-    // Two sources may give their tables one id, and their columns different numbers.
-    if (const auto& note = feed.noted->note;
-        feed.outline && note.has_several_writers && note.writer != writer)
-        feed.outline->id = 0;
+    auto numbers = compare_columns(feed, writer, *outline, record);
     const bool has_two_keys = outline->primary_key || (feed.outline && feed.outline->primary_key);
     const auto former_key = primary_key_name(*feed.table);
     const bool has_moved =
@@ -126,7 +145,7 @@ database_result<void> schema_follower::define(table_feed& feed, const weir_recor
     if (!shared) return std::unexpected(shared.error());
     if (has_two_keys && !former_key.empty() && primary_key_name(*feed.table).empty())
         constraints_.owe_primary_key(feed, former_key);
-    tables_.notes().note_writer(*feed.noted, writer, std::move(origin));
+    tables_.notes().note_writer(*feed.noted, writer, std::move(origin), std::move(numbers));
     constraints_.note_parts(feed);
     if (is_changed || feed.noted->note.target_id == 0) note_numbers(feed);
     if (!is_changed) return {};

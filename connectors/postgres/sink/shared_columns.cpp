@@ -7,11 +7,6 @@
 namespace weir::connectors::postgres {
 namespace {
 
-bool has_number(const table_outline& outline, const outline_column& column) {
-    return column.number != 0 &&
-           std::ranges::count(outline.columns, column.number, &outline_column::number) > 0;
-}
-
 database_result<bool> has_row(sql_session& target, const target_table& table,
                               const std::string& condition) {
     const auto rows =
@@ -27,14 +22,11 @@ bool shared_columns::applies() const {
 }
 
 bool shared_columns::is_renamed(const outline_column& column) const {
-    const auto* namesake = before_.find(column.name);
-    if (is_same_table())
-        return has_number(before_, column) &&
-               (namesake == nullptr || namesake->number != column.number);
+    if (column.change != column_ddl::unknown) return column.change == column_ddl::renamed;
     // After the definition of another source, a rename looks like a dropped and a new column.
-    return namesake == nullptr && std::ranges::any_of(before_.columns, [&](const auto& each) {
-               return now_.find(each.name) == nullptr;
-           });
+    return before_.find(column.name) == nullptr &&
+           std::ranges::any_of(before_.columns,
+                               [&](const auto& each) { return now_.find(each.name) == nullptr; });
 }
 
 // The planner keeps a type that holds the new one.
@@ -51,7 +43,11 @@ bool shared_columns::may_lose_values(const outline_column& column,
 database_result<bool> shared_columns::may_lack_default(sql_session& target,
                                                        const outline_column& column) const {
     const auto* earlier = before_.find(column.name);
-    if (!column.missing || (earlier != nullptr && is_same_table())) return false;
+    if (earlier != nullptr && earlier->is_absent) earlier = nullptr;
+    // A definition has the default for as long as the table has rows that are older than it.
+    const bool is_added = column.change == column_ddl::added ||
+                          (column.change == column_ddl::unknown && earlier == nullptr);
+    if (!column.missing || !is_added || (earlier != nullptr && before_.id == now_.id)) return false;
     if (earlier != nullptr && earlier->missing && earlier->missing != column.missing) return true;
     const auto& table = feed_.table->writer->table();
     const auto& stored = table.columns[*table.index_of(column.name)];
@@ -77,9 +73,12 @@ database_result<void> shared_columns::check_changes(sql_session& target) {
         const auto index = table.index_of(each.name);
         if (index && may_lose_values(each, table.columns[*index])) note_doubt(each);
         if (facts_.is_mysql) continue;
-        if (is_renamed(each)) {
+        if (each.change == column_ddl::replaced) {
+            note_doubt(each);
+        } else if (is_renamed(each)) {
             // Several sinks that rename the column wait for each other. Those that copy it do not.
-            const bool overwrites = index && !tables_.options().follows_columns();
+            const bool overwrites =
+                index && !(tables_.options().follows_columns() && may_rename_columns(table, now_));
             if (feed_.noted->note.has_several_writers || overwrites) note_doubt(each);
         } else if (index) {
             const auto lacks_default = may_lack_default(target, each);
@@ -96,12 +95,7 @@ void shared_columns::check_names(const evolution_plan& plan) {
     const auto former = note.dropped_columns;
     note.dropped_columns.insert(plan.dropped_columns.begin(), plan.dropped_columns.end());
     for (const auto& each : now_.columns) {
-        // A column that the copy has kept has its former values. Only MySQL reads them again.
-        const auto* earlier = facts_.is_mysql ? nullptr : before_.find(each.name);
-        const bool was_kept =
-            earlier != nullptr && (earlier->is_absent || (is_same_table() && earlier->number != 0 &&
-                                                          !has_number(now_, *earlier)));
-        if (note.dropped_columns.erase(each.name) > 0 || was_kept) note_doubt(each);
+        if (note.dropped_columns.erase(each.name) > 0) note_doubt(each);
     }
     if (note.dropped_columns != former) tables_.notes().note_change(*feed_.noted);
 }

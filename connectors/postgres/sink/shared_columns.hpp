@@ -18,14 +18,13 @@ class shared_columns {
                    change_facts facts)
         : tables_(tables), feed_(feed), before_(change.before), now_(change.now), facts_(facts) {}
 
-    // Before the table is altered: renames, defaults, and types that may lose values.
+    // Before the table is altered: names, defaults, and types that may lose values.
     database_result<void> check_changes(sql_session& target);
-    // After it: a dropped column whose name returns.
+    // After it: the name of a column that the sink has dropped returns.
     void check_names(const evolution_plan& plan);
 
   private:
     bool applies() const;
-    bool is_same_table() const { return before_.id == now_.id; }
     bool is_renamed(const outline_column& column) const;
     bool may_lose_values(const outline_column& column, const target_column& stored) const;
     database_result<bool> may_lack_default(sql_session& target, const outline_column& column) const;

@@ -49,6 +49,10 @@ void read_schema_notes(const base::json::value& from, table_note& into) {
         into.history.absent.emplace(each.string());
     for (const auto& [name, each] : from["successors"].members())
         into.history.successors[name] = each.string();
+    for (const auto& [writer, columns] : from["source_attnums"].members()) {
+        for (const auto& [name, each] : columns.members())
+            into.source_numbers[writer][name] = each.integer().value_or(0);
+    }
     into.target_id = number(from["target_oid"]);
     for (const auto& [name, each] : from["target_attnums"].members())
         into.target_numbers[name] = number(each);
@@ -94,6 +98,12 @@ void write_schema_notes(const table_note& note, base::json::value& into) {
     set_map("column_digits", history.digits, [](std::int64_t each) { return value(each); });
     if (!history.absent.empty()) into.set("absent_columns", value::array_of(history.absent));
     set_map("successors", history.successors, [](const std::string& name) { return value(name); });
+    set_map("source_attnums", note.source_numbers, [](const column_numbers& columns) {
+        auto out = value::object();
+        for (const auto& [name, number] : columns)
+            out.set(name, number);
+        return out;
+    });
     if (note.target_id != 0) into.set("target_oid", note.target_id);
     set_map("target_attnums", note.target_numbers, [](std::int64_t each) { return value(each); });
     set_map("suspended", note.suspended, [](const std::string& sql) { return value(sql); });

@@ -7,6 +7,7 @@
 #include "connectors/postgres/sink/column_history.hpp"
 #include "connectors/postgres/sink/keyless_loads.hpp"
 #include "connectors/postgres/sink/other_writers.hpp"
+#include "connectors/postgres/sink/source_columns.hpp"
 #include "connectors/postgres/sink/written_columns.hpp"
 
 namespace weir::connectors::postgres {
@@ -78,6 +79,7 @@ struct table_note {
     keyless_loads keyless = {};
     std::map<std::string, std::string> former_names = {};  // of columns, with their present ones
     column_history history = {};
+    source_columns source_numbers = {};
     // The target table's OID and attnums at the last definition.
     std::uint32_t target_id = 0;
     std::map<std::string, std::int64_t> target_numbers = {};

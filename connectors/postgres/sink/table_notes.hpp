@@ -75,7 +75,8 @@ class table_notes {
         if (!std::exchange(table.note.*flag, true)) note_change(table);
     }
     void note_written(noted_table& table, std::int64_t record_ms);
-    void note_writer(noted_table& table, std::string writer, std::string origin);
+    void note_writer(noted_table& table, std::string writer, std::string origin,
+                     column_numbers numbers);
     // Only notices whether that writer is a further one.
     void check_writer(noted_table& table, const std::string& writer, const std::string& origin);
     // Before the sink writes a row of a load that has no condition.

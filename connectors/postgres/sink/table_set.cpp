@@ -493,6 +493,8 @@ database_result<void> table_set::fit_untyped(table_feed& feed, table_outline key
 
 database_result<void> table_set::remember(table_feed& feed, table_outline outline,
                                           std::string definition) {
+    for (auto& each : outline.columns)
+        each.change = column_ddl::unknown;
     feed.outline = std::move(outline);
     has_new_outline_ = true;
     const bool is_stored = feed.has_events || feed.outline->is_view;
