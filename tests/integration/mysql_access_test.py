@@ -475,4 +475,17 @@ def the_archives_of_excluded_tables_are_recognized(shop):
         shop.reports(f"the excluded table shop.{archive} was renamed")
 
 
+@scenario
+def a_hidden_table_is_read_despite_create_if_not_exists(shop):
+    shop.use_own_server()
+    shop.source(ITEMS + ONLY_MARKS)
+    shop.capture = {"tables": ["shop.*"]}
+    shop.start_copy()
+    shop.source("create table if not exists items(id int primary key, n int, s varchar(20))")
+    if not shop.server.is_mariadb:  # MariaDB does not log the statement.
+        shop.reports("cannot read table shop.items")
+    shop.source("grant select on *.* to weir")
+    shop.equal("items")
+
+
 main()

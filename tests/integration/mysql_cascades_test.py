@@ -2,7 +2,7 @@
 Method: change keys and parents, also while Weir is stopped, and compare /health and the copy."""
 import json
 
-from mysql_pipeline import FAMILY, ITEMS, SWAP, logs_cascades, main, only_on
+from mysql_pipeline import FAMILY, ITEMS, SWAP, binlog_end, logs_cascades, main, only_on
 from mysql_server import PASSWORD
 from pipeline_process import weir
 from reading import read_to_end
@@ -224,12 +224,6 @@ def a_cascade_passes_through_a_key_that_is_gone_again(shop):
     shop.after_backlog("""alter table toys add constraint owned foreign key (id)
             references children(id) on delete cascade;
         delete from parents where id = 1; alter table toys drop foreign key owned""", "toys")
-
-
-def binlog_end(shop):
-    status = "master" if shop.server.version in ("mariadb", "8.0") else "binary log"
-    file, offset = shop.source(f"show {status} status")[0][:2]
-    return [{"partition": {"server": "shop"}, "offset": {"file": file, "pos": offset}}]
 
 
 def take_over(shop, backlog):
@@ -648,6 +642,22 @@ def a_grant_hides_no_key_that_was_dropped_meanwhile(shop):
     shop.source("grant select on shop.* to narrow; alter table m drop foreign key f")
     shop.run()
     shop.reports("shop.c may have changed without events")
+
+
+@scenario
+def a_newly_captured_parent_keeps_its_former_keys(shop):
+    shop.source(FAMILY + """create table toys(id int primary key, child int,
+        foreign key (child) references children(id) on delete cascade);
+        insert into toys values (1, 1), (2, 3)""")
+    shop.capture = {"tables": ["marks", "toys"], "on_cascade": "reread"}
+    shop.start_copy("toys")
+    shop.settle()
+    shop.weir.stop()
+    shop.source("delete from parents where id = 1; alter table children drop foreign key belongs")
+    shop.capture["tables"].append("children")
+    shop.run()
+    shop.settle()
+    shop.equal("toys", "children")
 
 
 main()

@@ -3,7 +3,7 @@ Method: stop the source, alter its offset over REST, and resume it."""
 import json
 import urllib.error
 
-from mysql_pipeline import ITEMS, main, only_on
+from mysql_pipeline import ITEMS, binlog_end, main, only_on
 from sync_pair import EVOLVING, scenario
 
 
@@ -38,6 +38,7 @@ def an_offset_that_cannot_work_is_refused(shop):
     refuses({**stored["offset"], "pos": 4}, "would have no effect")
     refuses({"file": file, "pos": -5}, "must be null")
     refuses({"file": file, "pos": 10 ** 9}, "ends before")
+    refuses({"file": file, "pos": 4, "server_id": 4_000_000}, "the server with id 4000000")
     # As the offset of a replica, which has the id of this server but its own files.
     shop.source("create table a(n int); create table b(n int); flush binary logs")
     later = {"file": shop.source("show binary logs")[-1][0], "pos": 4,
@@ -108,6 +109,30 @@ def deleted_offsets_empty_no_copy_that_is_not_read_again(shop):
     shop.weir.ask("PUT", "/connectors/shop/resume")
     shop.reports("shop.t", "do not allow reading it")
     shop.apply("t", "insert into t values (2)")
+
+
+def take_over(shop, backlog):
+    shop.source(ITEMS + "create table log(n int); insert into log values (1)")
+    shop.capture = {"format": "debezium", "start_offsets": json.dumps(binlog_end(shop))}
+    shop.source(backlog)
+    shop.run()
+    shop.settle()
+
+
+@scenario
+def a_takeover_reads_a_column_that_its_backlog_replaces(shop):
+    take_over(shop, """alter table items drop s; alter table items add s text;
+        alter table log add note text""")
+    shop.await_events("items", 3)
+    assert [each["after"]["s"] for each in shop.events("items", "r")] == [None] * 3
+    assert not shop.source_problems()
+
+
+@scenario
+def a_takeover_reports_new_keys_and_repeated_rows(shop):
+    take_over(shop, """alter table items drop primary key, add primary key(n);
+        alter table log add m int default 5""")
+    shop.reports("shop.items may have another key", "shop.log was altered")
 
 
 main()

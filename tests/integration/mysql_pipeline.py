@@ -31,6 +31,12 @@ def logs_cascades(shop):
     return not shop.server.is_mariadb and (int(version[0]), int(version[1])) >= (9, 6)
 
 
+def binlog_end(shop):
+    status = "master" if shop.server.version in ("mariadb", "8.0") else "binary log"
+    file, offset = shop.source(f"show {status} status")[0][:2]
+    return [{"partition": {"server": "shop"}, "offset": {"file": file, "pos": offset}}]
+
+
 def only_on(*wanted):
     """Restricts a scenario to these versions."""
     def restrict(function):

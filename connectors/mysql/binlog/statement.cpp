@@ -112,6 +112,7 @@ void read_modified_column(token_reader& tokens, std::string name, statement& int
 }
 
 void read_add(token_reader& tokens, statement& into) {
+    into.changes_primary_key |= has_ahead(tokens, "primary");
     // These make columns NOT NULL, which replaces their nulls unless the mode is strict.
     if (is_period(tokens) || has_ahead(tokens, "primary"))
         raise_effect(into, row_effect::changes_values);
@@ -138,6 +139,7 @@ void read_drop(token_reader& tokens, statement& into) {
         into.dropped_constraints.push_back(tokens.take().text);
         return;
     }
+    into.changes_primary_key |= tokens.is("primary");
     if (tokens.is("index key check primary") || is_period(tokens)) return;
     tokens.accept("column");
     tokens.skip("if exists");

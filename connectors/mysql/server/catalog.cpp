@@ -291,6 +291,14 @@ result<std::vector<generated_column>> list_generated_columns(session& server,
     return out;
 }
 
+result<bool> may_read_database(session& server, const std::string& database) {
+    const auto probe = server.execute("SELECT 1 FROM " +
+                                      quoted_name(table_name{database, probe_name}) + " LIMIT 0");
+    if (probe || is_missing_table(probe.error())) return true;
+    if (probe.error().code != server_code::table_denied) return pass(probe);
+    return false;
+}
+
 std::vector<std::string> read_grants(session& server) {
     std::vector<std::string> out;
     if (const auto rows = server.query("SHOW GRANTS")) {

@@ -53,6 +53,11 @@ result<bool> writes_other_tables(session& server, const table_name& name);
 // can see none.
 result<std::string> find_stored_function(session& server, const std::set<std::string>& names);
 
+// No table or database has this name, so a query shows only whether a grant would cover it.
+inline constexpr auto probe_name = "weir probe";
+// False if the user has grants only on single tables.
+result<bool> may_read_database(session& server, const std::string& database);
+
 // The user's lines of SHOW GRANTS; none if the query fails.
 std::vector<std::string> read_grants(session& server);
 

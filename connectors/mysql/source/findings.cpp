@@ -96,8 +96,6 @@ void check_filters(const server_facts& facts, const source_settings& settings,
     }
 }
 
-constexpr auto probe_name = "weir probe";
-
 // MySQL's partial_revokes take single databases out of a global grant.
 bool has_revoked_database(session& server) {
     return std::ranges::any_of(read_grants(server), [](std::string_view each) {

@@ -51,6 +51,13 @@ void reset_position(const sdk::offsets_request& request, const result<stored_pos
     request.put(stream_partition, offset_of(after_reset(stored->stream, replaces_rows)));
 }
 
+// The offset of a snapshot has the id 0, and that of a replica has the id of its primary.
+bool is_foreign(std::uint64_t origin, const server_facts& server) {
+    const bool may_replicate =
+        server.replica.is_replica || server.replica.is_hidden || server.is_galera();
+    return origin != 0 && origin != server.server_id && !may_replicate;
+}
+
 sdk::outcome move_position(const sdk::host& host, const source_settings& settings,
                            const tree& offset, position& stored) {
     const bool is_complete =
@@ -76,6 +83,12 @@ sdk::outcome move_position(const sdk::host& host, const source_settings& setting
     const auto facts = read_server_facts(**server);
     if (!facts) return failed(facts.error());
     if (!facts->can_see_binlog) return failed({"run `weir check --connect`"});
+    const auto origin = count_of(offset["server_id"]);
+    const bool has_gtids = !gtids->empty() && facts->has_gtids();
+    if (!has_gtids && is_foreign(origin, *facts))
+        return sdk::fatal("The offset comes from the server with id " + std::to_string(origin) +
+                          R"(, and without GTIDs its "file" and "pos" are valid only there. If )"
+                          R"(they are those of this server, leave out "server_id")");
     const auto former = stored.reached;
     stored.reached = {*gtids, std::string(offset["file"].string()), count_of(offset["pos"])};
     stored.resume.reset();
@@ -88,8 +101,8 @@ sdk::outcome move_position(const sdk::host& host, const source_settings& setting
     // Debezium's set is not always whole, but its file and offset are exact on the same server.
     const bool has_file = facts->has_file(stored.reached->file);
     const bool is_same_server =
-        count_of(offset["server_id"]) == facts->server_id || (facts->is_mariadb && stored.takeover);
-    stored.by_gtid = !gtids->empty() && facts->has_gtids() && !(has_file && is_same_server);
+        origin == facts->server_id || (facts->is_mariadb && stored.takeover);
+    stored.by_gtid = has_gtids && !(has_file && is_same_server);
     if (stored.by_gtid && former && former->gtids.text() == gtids->text() &&
         former->place() != stored.reached->place())
         return sdk::fatal(
@@ -100,7 +113,7 @@ sdk::outcome move_position(const sdk::host& host, const source_settings& setting
         return sdk::fatal(
             "The source cannot continue at this offset: " + verdict.reason +
             ". The position is unchanged; to read the tables again, delete the offsets");
-    if (stored.by_gtid || gtids->empty() || !facts->has_gtids()) return sdk::ok();
+    if (stored.by_gtid || !has_gtids) return sdk::ok();
     // The offset of a replica has the server_id of its primary.
     const auto differs = contradicts_gtids(**server, *stored.reached);
     if (!differs && differs.error().code != server_code::binlog_unreadable)

@@ -40,6 +40,12 @@ void follow_column_names(table_state& table, const statement& parsed) {
         forget_column(table, each);
     for (const auto& each : parsed.added_columns)
         table.ddl.added_columns.push_back(base::lower(each));
+    // The first definition will show whether these are key columns.
+    if (!table.definition) {
+        table.ddl.is_key_modified |= parsed.changes_primary_key;
+        for (const auto& each : parsed.modified_columns)
+            table.ddl.added_columns.push_back(base::lower(each));
+    }
     for (const auto& [former, now] : parsed.renamed_columns) {
         if (former == now) continue;
         forget_column(table, former);
@@ -166,7 +172,21 @@ result<> ddl_follower::add_catalog_columns(statement& parsed) const {
     return {};
 }
 
+// MySQL logs IF NOT EXISTS even for a table that exists, which the grants may have hidden so far.
+result<> ddl_follower::suspect_hidden_rows(statement& parsed) const {
+    if (!parsed.may_exist || !task_.may_hide_tables || parsed.tables.empty()) return {};
+    const auto& name = parsed.tables.front();
+    const auto* known = task_.tables.find_known(name);
+    if (known != nullptr && (known->is_present || known->is_dropped)) return {};
+    if (!task_.settings.captures(name) || !task_.settings.snapshot.reads(name)) return {};
+    const auto sees_all = may_read_database(*task_.server, name.database);
+    if (!sees_all) return pass(sees_all);
+    if (!*sees_all) parsed.effect = std::max(parsed.effect, row_effect::changes_values);
+    return {};
+}
+
 result<> ddl_follower::complete_effects(statement& parsed) const {
+    if (parsed.is == verb::create) return suspect_hidden_rows(parsed);
     if (parsed.is != verb::alter) return {};
     const auto* shadowed = task_.tables.find_shadowed(parsed.tables.front());
     const auto* table = shadowed != nullptr ? shadowed : task_.tables.find(parsed.tables.front());
@@ -398,7 +418,7 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
     // The table may be new rather than added, and then all its changes are due.
     for (auto& each : table.reads)
         each.added_at.reset();
-    note_altered(table, parsed.effect, "was filled by a statement");
+    note_altered(table, parsed.effect, "may have rows that the binlog lacks");
 }
 
 void ddl_follower::alter(const table_name& name, const statement& parsed) {

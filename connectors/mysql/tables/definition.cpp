@@ -184,7 +184,7 @@ bool may_have_column(const table_state& table, const std::string& column) {
 
 void forget_column(table_state& table, std::string_view name) {
     auto lower = base::lower(name);
-    if (table.numbers.erase(lower) == 0) return;
+    if (table.numbers.erase(lower) == 0 && table.definition) return;
     std::erase(table.former_columns, lower);
     if (table.former_columns.size() == former_columns_max)
         table.former_columns.erase(table.former_columns.begin());

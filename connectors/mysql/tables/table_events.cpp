@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/text/unicode_case.hpp"
 #include "connect/cdc/events/record_key.hpp"
 #include "connect/cdc/events/record_names.hpp"
 #include "connect/cdc/events/table_notices.hpp"
@@ -58,6 +59,26 @@ void table_events::follow_change(table_state& table, const table_definition& nex
            "was altered by a statement that the binlog lacks");
 }
 
+// After a takeover, the topic has records of a definition that the source has never seen.
+void table_events::follow_earlier_ddl(table_state& table, const ddl_marks& ddl) {
+    if (!table.topic.has_records || !ddl.is_altered || ddl.is_created) return;
+    const auto& columns = table.definition->columns;
+    const auto is_changed = [&](std::uint16_t index) {
+        return base::contains_in_any_case(ddl.added_columns, columns[index].name);
+    };
+    const auto has_returned = [&](const column_definition& each) {
+        return base::contains_in_any_case(table.former_columns, each.name);
+    };
+    const bool is_read_again =
+        std::ranges::count(table.reads, read_kind::repair, &pending_read::kind) > 0;
+    if (ddl.is_key_modified || std::ranges::any_of(table.record_key, is_changed))
+        repair(table, row_effect::replaces_rows, "may have another key");
+    else if (std::ranges::any_of(columns, has_returned))
+        repair(table, row_effect::changes_values, "has a new column with the name of a former one");
+    else if (is_read_again && table.definition->key.empty())
+        repair(table, row_effect::changes_values, "was altered");
+}
+
 void table_events::adopt(table_state& table, const table_definition& definition,
                          bool begins_snapshot) {
     if (table.relation && table.definition == definition) return;
@@ -86,11 +107,12 @@ void table_events::adopt(table_state& table, const table_definition& definition,
             "was replaced by a table that was not captured, and has columns of unknown origin (" +
                 names + ")");
     number_columns(table, definition);
-    table.definition = definition;
-    table.ddl = {.may_be_unlogged = table.ddl.may_be_unlogged};
+    const bool is_first = !std::exchange(table.definition, definition);
+    const auto ddl = std::exchange(table.ddl, {.may_be_unlogged = table.ddl.may_be_unlogged});
     table.relation = std::make_shared<const cdc::relation>(describe(table));
     const auto& options = task_.settings.events;
     table.record_key = record_key(*table.relation, options);
+    if (is_first) follow_earlier_ddl(table, ddl);
     note_hidden_columns(table, options.columns);
     const auto is_used = [&](const auto& each) { return matches_rule(table, each.second); };
     if (std::erase_if(task_.rule_problems, is_used) > 0) task_.tables.note_status(table);
@@ -348,6 +370,7 @@ void table_events::renew(table_state& table, read_kind read) {
              .ddl = {.may_be_unlogged = table.ddl.may_be_unlogged},
              .rules = table.rules,
              .masks = table.masks,
+             .foreign_keys = table.foreign_keys,
              .keys_read_at = table.keys_read_at,
              .topic = {.has_records = topic.has_records,
                        .has_changes = topic.has_changes,

@@ -95,6 +95,7 @@ class table_events {
     void check_key(table_state& table, std::size_t column, std::string_view value);
     bool has_chosen_key(const cdc::relation& table) const;
     void follow_change(table_state& table, const table_definition& next);
+    void follow_earlier_ddl(table_state& table, const ddl_marks& ddl);
     void write_definition(table_state& table, const std::string& json, bool begins_snapshot);
 
     task_state& task_;
