@@ -191,4 +191,23 @@ def a_reset_after_a_new_column_is_no_problem(sync):
         assert "wrong values" not in sync.weir.page("/health")
 
 
+@scenario
+def shards_may_differ_only_in_their_oids(sync):
+    """The target's database has the name of the source's, so it serves as the second shard."""
+    oid = "select 'items'::regclass::oid"
+    sync.source(ITEMS.format(0))
+    sync.target(ITEMS.format(1))
+    if sync.source(oid) == sync.target(oid):
+        sync.target("drop table items;" + ITEMS.format(1))
+    sync.start({"table": "merged"}, more=component("source", "east", {
+        "dsn": sync.target.dsn, "format": "exact", "topic.prefix": "shop",
+        "slot.name": sync.name + "_east", "tables": ["public.items"]}))
+    sync.expect("select count(*) from merged", 2)
+    for key, shard in enumerate((sync.source, sync.target) * 2, 10):
+        shard(f"alter table items add c{key // 2} int not null default {key if key > 11 else 0}")
+        shard(f"insert into items(id) values ({key})")
+        sync.expect(f"select id from merged where id = {key}", key)
+    problem(sync, "copy", "column c6 of .* may have wrong values")
+
+
 main()

@@ -21,6 +21,12 @@ bool shared_columns::applies() const {
     return facts_.has_other_writers && feed_.table->writer && before_.is_exact && now_.is_exact;
 }
 
+bool shared_columns::is_replaced(const outline_column& column) const {
+    if (column.change != column_ddl::unknown) return column.change == column_ddl::replaced;
+    const auto* earlier = before_.find(column.name);
+    return earlier != nullptr && earlier->is_absent;
+}
+
 bool shared_columns::is_renamed(const outline_column& column) const {
     if (column.change != column_ddl::unknown) return column.change == column_ddl::renamed;
     // After the definition of another source, a rename looks like a dropped and a new column.
@@ -73,7 +79,7 @@ database_result<void> shared_columns::check_changes(sql_session& target) {
         const auto index = table.index_of(each.name);
         if (index && may_lose_values(each, table.columns[*index])) note_doubt(each);
         if (facts_.is_mysql) continue;
-        if (each.change == column_ddl::replaced) {
+        if (is_replaced(each)) {
             note_doubt(each);
         } else if (is_renamed(each)) {
             // Several sinks that rename the column wait for each other. Those that copy it do not.

@@ -25,6 +25,7 @@ class shared_columns {
 
   private:
     bool applies() const;
+    bool is_replaced(const outline_column& column) const;
     bool is_renamed(const outline_column& column) const;
     bool may_lose_values(const outline_column& column, const target_column& stored) const;
     database_result<bool> may_lack_default(sql_session& target, const outline_column& column) const;

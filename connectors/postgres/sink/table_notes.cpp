@@ -437,9 +437,7 @@ void table_notes::note_writer(noted_table& table, std::string writer, std::strin
                               column_numbers numbers) {
     check_writer(table, writer, origin);
     auto& note = table.note;
-    // A writer ends with the OID of its table, and a source has one table of this name.
-    const auto source = note.has_several_writers ? writer.substr(0, writer.rfind('/') + 1) : "";
-    std::erase_if(note.source_numbers, [&](auto& each) { return each.first.starts_with(source); });
+    if (!note.has_several_writers) note.source_numbers.clear();
     if (!numbers.empty()) note.source_numbers[writer] = std::move(numbers);
     note.follows_truncate = false;
     note.origin = std::move(origin);
