@@ -488,4 +488,15 @@ def a_hidden_table_is_read_despite_create_if_not_exists(shop):
     shop.equal("items")
 
 
+@scenario
+def a_fresh_grant_is_followed_despite_create_if_not_exists(shop):
+    shop.use_own_server()
+    shop.source(ITEMS + ONLY_MARKS)
+    shop.capture = {"tables": ["shop.*"]}
+    shop.start_copy()
+    shop.source("""grant select on shop.* to weir;
+        create table if not exists items(id int primary key, n int, s varchar(20))""")
+    shop.equal("items")
+
+
 main()

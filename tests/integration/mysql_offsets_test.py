@@ -112,7 +112,8 @@ def deleted_offsets_empty_no_copy_that_is_not_read_again(shop):
 
 
 def take_over(shop, backlog):
-    shop.source(ITEMS + "create table log(n int); insert into log values (1)")
+    shop.source(ITEMS + """create table log(n int); insert into log values (1);
+        create table pairs(a int not null, b int not null, unique u(a))""")
     shop.capture = {"format": "debezium", "start_offsets": json.dumps(binlog_end(shop))}
     shop.source(backlog)
     shop.run()
@@ -122,7 +123,7 @@ def take_over(shop, backlog):
 @scenario
 def a_takeover_reads_a_column_that_its_backlog_replaces(shop):
     take_over(shop, """alter table items drop s; alter table items add s text;
-        alter table log add note text""")
+        alter table log add note text; create unique index by_n on items(n)""")
     shop.await_events("items", 3)
     assert [each["after"]["s"] for each in shop.events("items", "r")] == [None] * 3
     assert not shop.source_problems()
@@ -131,8 +132,9 @@ def a_takeover_reads_a_column_that_its_backlog_replaces(shop):
 @scenario
 def a_takeover_reports_new_keys_and_repeated_rows(shop):
     take_over(shop, """alter table items drop primary key, add primary key(n);
-        alter table log add m int default 5""")
-    shop.reports("shop.items may have another key", "shop.log was altered")
+        alter table log add m int default 5; alter table pairs drop index u, add unique u(a, b)""")
+    shop.reports("shop.items may have another key", "shop.log was altered",
+                 "shop.pairs may have another key")
 
 
 main()

@@ -112,7 +112,7 @@ void read_modified_column(token_reader& tokens, std::string name, statement& int
 }
 
 void read_add(token_reader& tokens, statement& into) {
-    into.changes_primary_key |= has_ahead(tokens, "primary");
+    into.may_change_key |= has_ahead(tokens, "primary");
     // These make columns NOT NULL, which replaces their nulls unless the mode is strict.
     if (is_period(tokens) || has_ahead(tokens, "primary"))
         raise_effect(into, row_effect::changes_values);
@@ -139,7 +139,8 @@ void read_drop(token_reader& tokens, statement& into) {
         into.dropped_constraints.push_back(tokens.take().text);
         return;
     }
-    into.changes_primary_key |= tokens.is("primary");
+    into.may_change_key |= tokens.is("primary");
+    into.drops_index |= tokens.is("index key");
     if (tokens.is("index key check primary") || is_period(tokens)) return;
     tokens.accept("column");
     tokens.skip("if exists");
@@ -317,7 +318,8 @@ void read_create(token_reader& tokens, statement& into) {
 }
 
 void read_drop_statement(token_reader& tokens, statement& into) {
-    if (tokens.is("index")) return read_index_table(tokens, into);
+    into.drops_index = tokens.is("index");
+    if (into.drops_index) return read_index_table(tokens, into);
     const bool is_database = tokens.accept("database schema");
     if (!is_database && !tokens.accept("table tables")) return;
     into.is = is_database ? verb::drop_database : verb::drop;

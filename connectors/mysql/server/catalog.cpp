@@ -291,6 +291,13 @@ result<std::vector<generated_column>> list_generated_columns(session& server,
     return out;
 }
 
+result<bool> has_primary_key(session& server, const table_name& name) {
+    const auto rows = server.query("SELECT 1 FROM information_schema.STATISTICS" +
+                                   about_table(name) + " AND INDEX_NAME = 'PRIMARY'");
+    if (!rows) return pass(rows);
+    return !rows->empty();
+}
+
 result<bool> may_read_database(session& server, const std::string& database) {
     const auto probe = server.execute("SELECT 1 FROM " +
                                       quoted_name(table_name{database, probe_name}) + " LIMIT 0");

@@ -46,6 +46,8 @@ result<std::vector<generated_column>> list_generated_columns(session& server,
 result<std::optional<constrained_columns>> read_constraints(session& server,
                                                             const table_name& name);
 
+result<bool> has_primary_key(session& server, const table_name& name);
+
 // Whether it is a view, or has a trigger that the user can see.
 result<bool> writes_other_tables(session& server, const table_name& name);
 

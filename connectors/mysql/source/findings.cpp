@@ -131,18 +131,21 @@ void check_pattern(session& server, const cdc::table_filter::entry& entry,
                            (!names_database && has_revoked_database(server));
     const auto remedy = "Run: GRANT SELECT ON " + (names_database ? quoted_name(database) : "*") +
                         ".* TO " + account + ";";
+    const auto denied = is_denied && names_database && !names_table ? database : "";
     if (matches_any(entry, captured)) {
         if (is_denied && !(names_database && names_table))
             into.push_back({.text = "the user may read only some tables of " +
                                     (names_database ? database : text) +
                                     ", so the snapshot lacks the others. " + remedy,
                             .option = entry.pattern.option(),
-                            .hides_tables = true});
+                            .hides_tables = true,
+                            .denied_database = denied});
     } else if (is_denied && names_database) {
         into.push_back({.is = severity::stops_new_source,
                         .text = "the user may not read " + text + ". " + remedy,
                         .option = entry.pattern.option(),
-                        .hides_tables = true});
+                        .hides_tables = true,
+                        .denied_database = denied});
     } else {
         into.push_back({.text = text + " matches no table that the user can see" +
                                 (is_denied ? ". " + remedy : ""),

@@ -262,6 +262,9 @@ result<> opening::check_successor() {
 
 void opening::note_grants(std::span<const finding> found) {
     task_.may_hide_tables = std::ranges::any_of(found, &finding::hides_tables);
+    task_.denied_databases.clear();
+    for (const auto& each : found)
+        task_.denied_databases.insert(each.denied_database);
     task_.listed_tables.clear();
     for (const auto& each : captured_)
         task_.listed_tables.insert(each.name);

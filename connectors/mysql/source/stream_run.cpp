@@ -166,7 +166,9 @@ result<> stream_run::watch_grants() {
         if (task_.listed_tables.contains(each.name)) continue;
         const auto* table = task_.tables.find(each.name);
         if (table == nullptr || !table->unread_keys.empty() || !task_.grant_problem.empty())
-            return fail("table " + each.name.text() + " has become visible", error_kind::temporary);
+            return fail(
+                "reconnecting to capture the new or newly granted table " + each.name.text(),
+                error_kind::temporary);
     }
     return {};
 }

@@ -42,7 +42,7 @@ void follow_column_names(table_state& table, const statement& parsed) {
         table.ddl.added_columns.push_back(base::lower(each));
     // The first definition will show whether these are key columns.
     if (!table.definition) {
-        table.ddl.is_key_modified |= parsed.changes_primary_key;
+        table.ddl.is_key_modified |= parsed.may_change_key;
         for (const auto& each : parsed.modified_columns)
             table.ddl.added_columns.push_back(base::lower(each));
     }
@@ -174,7 +174,8 @@ result<> ddl_follower::add_catalog_columns(statement& parsed) const {
 
 // MySQL logs IF NOT EXISTS even for a table that exists, which the grants may have hidden so far.
 result<> ddl_follower::suspect_hidden_rows(statement& parsed) const {
-    if (!parsed.may_exist || !task_.may_hide_tables || parsed.tables.empty()) return {};
+    if (task_.facts.is_mariadb || !task_.may_hide_tables) return {};
+    if (!parsed.may_exist || parsed.tables.empty()) return {};
     const auto& name = parsed.tables.front();
     const auto* known = task_.tables.find_known(name);
     if (known != nullptr && (known->is_present || known->is_dropped)) return {};
@@ -182,6 +183,9 @@ result<> ddl_follower::suspect_hidden_rows(statement& parsed) const {
     const auto sees_all = may_read_database(*task_.server, name.database);
     if (!sees_all) return pass(sees_all);
     if (!*sees_all) parsed.effect = std::max(parsed.effect, row_effect::changes_values);
+    if (*sees_all && task_.denied_databases.contains(name.database))
+        return fail("reconnecting after a new grant on the database " + name.database,
+                    error_kind::temporary);
     return {};
 }
 
@@ -195,6 +199,13 @@ result<> ddl_follower::complete_effects(statement& parsed) const {
     const auto effect = effect_on_generated_columns(*task_.server, *table, key, parsed);
     if (!effect) return pass(effect);
     parsed.effect = std::max({parsed.effect, *effect, effect_of_unique_index(*table, key, parsed)});
+    // Without a primary key, a unique index gives records their key.
+    if (!table->definition && table->topic.has_records &&
+        (parsed.adds_unique_index || parsed.drops_index)) {
+        const auto is_keyed = has_primary_key(*task_.server, table->name);
+        if (!is_keyed) return pass(is_keyed);
+        parsed.may_change_key |= !*is_keyed;
+    }
     if (shadowed == nullptr) return {};
     // The catalog may be ahead of the stream, but only it shows DDL that was not logged.
     const auto now = read_constraints(*task_.server, table->name);
@@ -323,6 +334,18 @@ void ddl_follower::hide_copied_columns(table_state& table, const table_definitio
                              name.text());
         }
     }
+}
+
+// MariaDB's CREATE TABLE ... IGNORE SELECT may discard rows that it has logged, and the binlog
+// omits the word IGNORE.
+void ddl_follower::suspect_ignored_rows(table_state& table, const table_definition& definition) {
+    const auto& settings = task_.settings;
+    if (!task_.facts.is_mariadb || definition.key.empty()) return;
+    if (settings.events.format != cdc::event_format::exact || settings.events.skipped.contains('t'))
+        return;
+    if (settings.snapshot.repairs && settings.snapshot.reads(table.name) &&
+        settings.snapshot.filter_of(table.name).empty())
+        task_.tables.add_read(table, {.kind = read_kind::repair, .truncates = true});
 }
 
 // A new table may be the restored copy of another one, or may only have the name of such a copy.
