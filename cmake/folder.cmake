@@ -34,9 +34,12 @@ function(weir_plugin_library name)
 endfunction()
 
 # The linker keeps the first copy of a template's instance, which might be that of a COLD source.
+# Further arguments are libraries whose copies also come first.
 function(weir_prefer_optimized_instances target)
-  target_link_options(${target} PRIVATE
-    LINKER:--whole-archive,$<TARGET_FILE:weir_std_instances>,--no-whole-archive)
+  foreach(library weir_std_instances ${ARGN})
+    target_link_options(${target} PRIVATE
+      LINKER:--whole-archive,$<TARGET_FILE:${library}>,--no-whole-archive)
+  endforeach()
   target_link_libraries(${target} PRIVATE weir_std_instances)
 endfunction()
 

@@ -1,7 +1,7 @@
 """Record batches of format 2, made by hand with every field open to be wrong."""
 import struct
 
-from raw_client import crc32c
+from crc32c import crc32c
 
 
 def varint(value):

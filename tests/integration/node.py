@@ -39,12 +39,14 @@ def free_port():
 
 
 def wait_for(condition, seconds, what):
-    """Polls until condition() is true and returns its value; fails with `what` after `seconds`."""
-    deadline = time.monotonic() + seconds
+    """Polls until condition() is true and returns its value; fails with `what` after `seconds`.
+    A long wait polls less often, which leaves the cores to the other tests."""
+    began = time.monotonic()
     while not (value := condition()):
-        if time.monotonic() > deadline:
+        waited = time.monotonic() - began
+        if waited > seconds:
             raise AssertionError(f"not within {seconds} s: {what}")
-        time.sleep(0.01)
+        time.sleep(min(max(waited / 50, 0.01), 0.05))
     return value
 
 

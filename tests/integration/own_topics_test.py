@@ -11,9 +11,10 @@ import subprocess
 import confluent_kafka
 from cluster import Cluster
 from confluent_kafka.admin import AdminClient, ConfigResource, NewPartitions, NewTopic
+from crc32c import crc32c
 from node import Node, read_text, wait_for, write_text
 from pipeline_process import weir
-from raw_client import RawClient, batch, crc32c
+from raw_client import RawClient, batch
 from schema_registry import RegistryWorker, record_of
 from secure_node import SecureNode
 from secure_pipeline import PREFIXED, RIGHTS, kafka_lines

@@ -2,29 +2,11 @@
 batches with a producer id and sequence of one's choice."""
 import struct
 
+from crc32c import crc32c
+
 from wire import Connection, header, string
 
 ACKS_ALL = -1
-
-
-def _crc_table():
-    table = []
-    for index in range(256):
-        value = index
-        for _ in range(8):
-            value = value >> 1 ^ (0x82F63B78 if value & 1 else 0)
-        table.append(value)
-    return table
-
-
-_TABLE = _crc_table()
-
-
-def crc32c(data):
-    crc = 0xFFFFFFFF
-    for byte in data:
-        crc = _TABLE[(crc ^ byte) & 0xFF] ^ crc >> 8
-    return crc ^ 0xFFFFFFFF
 
 
 def varint(value):

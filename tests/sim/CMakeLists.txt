@@ -20,7 +20,8 @@ target_compile_options(weir_sim_planted PRIVATE -O0 -Wno-misleading-indentation)
 target_link_options(weir_sim_planted PRIVATE LINKER:--allow-multiple-definition)
 set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/planted.cpp PROPERTIES
   SKIP_UNITY_BUILD_INCLUSION ON)
-weir_prefer_optimized_instances(weir_sim)
+weir_prefer_optimized_instances(weir_sim weir_sim_cluster weir_io weir_network weir_log weir_raft
+  weir_replication weir_api weir_server weir_config)
 weir_prefer_optimized_instances(weir_sim_planted)
 set_target_properties(weir_sim weir_sim_planted PROPERTIES
   RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
