@@ -499,4 +499,18 @@ def a_fresh_grant_is_followed_despite_create_if_not_exists(shop):
     shop.equal("items")
 
 
+@scenario
+def a_named_table_is_read_after_a_fresh_grant(shop):
+    shop.use_own_server()
+    shop.source(ITEMS + ONLY_MARKS)
+    shop.capture = {"tables": ["marks"]}
+    shop.start_copy()
+    shop.capture = {"tables": ["marks", "items"]}
+    shop.restart()
+    shop.reports("may not read shop.items")
+    shop.source("""grant select on shop.* to weir;
+        create table if not exists items(id int primary key, n int, s varchar(20))""")
+    shop.equal("items")
+
+
 main()

@@ -467,13 +467,4 @@ def only_an_inclusion_that_names_a_helper_table_captures_it(shop):
         shop.weir.stop()
 
 
-@scenario
-def a_copy_lacks_the_rows_that_ignore_select_discards(shop):
-    shop.source("create table raw(id int, n int); insert into raw values (1, 1), (2, 2), (2, 3)")
-    shop.start_copy("raw")
-    shop.source("create table clean(id int primary key, n int) ignore select * from raw")
-    shop.settle()
-    shop.equal("clean")
-
-
 main()

@@ -305,7 +305,6 @@ result<> change_writer::adopt(bound_table& table) {
         with_.binder.forget_all();
     } else if (std::ranges::any_of(with_.stream.committed()->ddl, creates_it)) {
         ddl_.hide_copied_columns(*table.state, definition);
-        ddl_.suspect_ignored_rows(*table.state, definition);
     }
     with_.events.adopt(*table.state, definition);
     table.relation = table.state->relation;

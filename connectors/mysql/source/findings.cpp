@@ -131,7 +131,7 @@ void check_pattern(session& server, const cdc::table_filter::entry& entry,
                            (!names_database && has_revoked_database(server));
     const auto remedy = "Run: GRANT SELECT ON " + (names_database ? quoted_name(database) : "*") +
                         ".* TO " + account + ";";
-    const auto denied = is_denied && names_database && !names_table ? database : "";
+    const auto denied = !is_denied ? "" : names_database ? database : "*";
     if (matches_any(entry, captured)) {
         if (is_denied && !(names_database && names_table))
             into.push_back({.text = "the user may read only some tables of " +
@@ -150,7 +150,8 @@ void check_pattern(session& server, const cdc::table_filter::entry& entry,
         into.push_back({.text = text + " matches no table that the user can see" +
                                 (is_denied ? ". " + remedy : ""),
                         .option = entry.pattern.option(),
-                        .hides_tables = is_denied});
+                        .hides_tables = is_denied,
+                        .denied_database = denied});
         if ((names_table && !entry.of_schema) ||
             (names_database && lacks_database(server, database)))
             into.back().misspelled = entry;

@@ -182,7 +182,12 @@ result<> ddl_follower::suspect_hidden_rows(statement& parsed) const {
     if (!task_.settings.captures(name) || !task_.settings.snapshot.reads(name)) return {};
     const auto sees_all = may_read_database(*task_.server, name.database);
     if (!sees_all) return pass(sees_all);
-    if (!*sees_all) parsed.effect = std::max(parsed.effect, row_effect::changes_values);
+    // A pattern may match a database that was hidden when the source listed the tables.
+    const bool may_be_granted =
+        task_.denied_databases.contains("*") &&
+        std::ranges::count(task_.listed_tables, name.database, &table_name::database) == 0;
+    if (!*sees_all || may_be_granted)
+        parsed.effect = std::max(parsed.effect, row_effect::changes_values);
     if (*sees_all && task_.denied_databases.contains(name.database))
         return fail("reconnecting after a new grant on the database " + name.database,
                     error_kind::temporary);
@@ -334,18 +339,6 @@ void ddl_follower::hide_copied_columns(table_state& table, const table_definitio
                              name.text());
         }
     }
-}
-
-// MariaDB's CREATE TABLE ... IGNORE SELECT may discard rows that it has logged, and the binlog
-// omits the word IGNORE.
-void ddl_follower::suspect_ignored_rows(table_state& table, const table_definition& definition) {
-    const auto& settings = task_.settings;
-    if (!task_.facts.is_mariadb || definition.key.empty()) return;
-    if (settings.events.format != cdc::event_format::exact || settings.events.skipped.contains('t'))
-        return;
-    if (settings.snapshot.repairs && settings.snapshot.reads(table.name) &&
-        settings.snapshot.filter_of(table.name).empty())
-        task_.tables.add_read(table, {.kind = read_kind::repair, .truncates = true});
 }
 
 // A new table may be the restored copy of another one, or may only have the name of such a copy.

@@ -20,7 +20,6 @@ class ddl_follower {
     void add_unannounced(table_state& table, const table_definition& definition);
     // For the first rows of CREATE TABLE ... SELECT.
     void hide_copied_columns(table_state& table, const table_definition& definition);
-    void suspect_ignored_rows(table_state& table, const table_definition& definition);
 
   private:
     result<std::string> lower_case(const std::string& name) const;
