@@ -49,7 +49,7 @@ def measure(pipeline, metric, count):
             pipeline.process.wait(0.05)
         return pipeline.alive() and pipeline.metric(metric) >= count
 
-    wait_for(is_done, 300, f"{count} records")
+    wait_for(is_done, 300, f"{count} records", is_measuring=True)
     seconds, cpu = time.monotonic() - began, machine.process_cpu(pipeline.process.pid)
     wait_for(lambda: "streaming from" in pipeline.log(), 60, "the snapshot has ended")
     pipeline.stop()

@@ -49,7 +49,7 @@ def measure(weir, server, count):
             weir.process.wait(0.1)
         memory = max(memory, weir.rss_mib("RssAnon"))
         return weir.alive() and weir.metric(READ) >= count
-    wait_for(is_done, 900, f"{count} records")
+    wait_for(is_done, 900, f"{count} records", is_measuring=True)
     weir.stop()
     seconds, cpu = time.monotonic() - began, children_cpu() - cpu
     table = f"iceberg_scan('{weir.path('lake/public/orders')}')"

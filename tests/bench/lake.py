@@ -35,7 +35,7 @@ def wait_until_read(pipeline, count):
         with contextlib.suppress(subprocess.TimeoutExpired):
             pipeline.process.wait(0.05)
         return pipeline.alive() and pipeline.metric(READ) >= count
-    wait_for(is_done, 600, f"{count} records")
+    wait_for(is_done, 600, f"{count} records", is_measuring=True)
 
 
 def fill_topics(node, count):

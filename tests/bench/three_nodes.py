@@ -73,7 +73,7 @@ def freeze(nodes, frozen):
         found = admin.list_topics("failover", timeout=10).topics["failover"].partitions.values()
         return all(len(each.isrs) == len(nodes) for each in found)
 
-    wait_for(is_in_sync, 180, "the killed node has caught up")
+    wait_for(is_in_sync, 180, "the killed node has caught up", is_measuring=True)
     try:
         others = [each for each in nodes if each is not frozen]
         return freeze_and_time(frozen.process, others, "failover", PARTITIONS)

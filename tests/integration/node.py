@@ -38,15 +38,15 @@ def free_port():
         return address[1]
 
 
-def wait_for(condition, seconds, what):
+def wait_for(condition, seconds, what, is_measuring=False):
     """Polls until condition() is true and returns its value; fails with `what` after `seconds`.
-    A long wait polls less often, which leaves the cores to the other tests."""
+    Unless it measures something, a long wait polls less often, to leave the cores to others."""
     began = time.monotonic()
     while not (value := condition()):
         waited = time.monotonic() - began
         if waited > seconds:
             raise AssertionError(f"not within {seconds} s: {what}")
-        time.sleep(min(max(waited / 50, 0.01), 0.05))
+        time.sleep(0.01 if is_measuring else min(max(waited / 50, 0.01), 0.05))
     return value
 
 

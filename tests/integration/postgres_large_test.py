@@ -57,7 +57,7 @@ def large_transaction(server, megabytes):
                     wrong += f'"id":{seen},'.encode() not in message.value()[:60]
                 peak.look()
                 return seen >= count
-            wait_for(complete, 600, f"{count} rows; {seen} have come")
+            wait_for(complete, 600, f"{count} rows; {seen} have come", is_measuring=True)
         seconds = time.monotonic() - committed
         print(f"transaction of {megabytes} MiB, {count} rows: written in "
               f"{committed - begin:.1f} s, read {seconds:.1f} s after its commit; "
@@ -88,7 +88,7 @@ def large_row(server, megabytes):
                 reader.poll()
                 peak.look()
                 return reader.count >= 2
-            wait_for(there, 120, "both rows have come")
+            wait_for(there, 120, "both rows have come", is_measuring=True)
             rows = [json.loads(message.value())["after"] for message in reader.of("b.public.blob")]
         assert [row["id"] for row in rows] == [1, 2] and rows[1]["v"] == "small"
         assert rows[0]["v"] == "0123456789abcdef" * pieces
