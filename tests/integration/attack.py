@@ -102,6 +102,18 @@ def run(attacks):
             under_attack(attack, **options)
 
 
+def fill_partitions(client, topic, count, value):
+    """Creates a topic with one record in each partition, and waits until all can be fetched."""
+    assert client.create_topics({topic: count}) == {topic: 0}
+    data = batch([value])
+    for partition in range(count):
+        assert client.produce(topic, partition, data, acks=1)[0] == 0
+    # With acks=1 the response precedes the sync, and consumers see only what is synced.
+    for partition in range(count):
+        wait_for(lambda at=partition: client.list_offset(topic, at, -1) == (0, 1), 120,
+                 "the high watermark passes the record")
+
+
 def refused(node, payload, timeout=10):
     """Sends a frame; true when the connection is closed without an answer."""
     connection = Connection(node.port, timeout)
@@ -130,4 +142,4 @@ def flexible_header(key, version, correlation=1, client="test", tags=b"\0"):
     return struct.pack(">hhi", key, version, correlation) + string(client) + tags
 
 
-__all__ = ["answers", "flexible_header", "header", "refused", "run"]
+__all__ = ["answers", "fill_partitions", "flexible_header", "header", "refused", "run"]

@@ -10,7 +10,7 @@ import socket
 import struct
 import time
 
-from attack import run, status_kib
+from attack import fill_partitions, run, status_kib
 from node import wait_for
 from raw_client import RawClient, batch
 from tier import FULL
@@ -161,12 +161,9 @@ def answers_that_nobody_reads(node):
 def fetches_that_nobody_reads(node):
     """Large slices by sendfile, and thousands of small ones, which are copied."""
     client = RawClient(node.port, 60)
-    assert client.create_topics({"many": 1000}) == {"many": 0}
     for _ in range(30):
         assert client.produce("good", 0, batch([os.urandom(900_000)]))[0] == 0
-    value = os.urandom(15_000)
-    for partition in range(1000):
-        assert client.produce("many", partition, batch([value]), acks=1)[0] == 0
+    fill_partitions(client, "many", 1000, os.urandom(15_000))
 
     def fetch(topic, partitions, each_max):
         body = struct.pack(">iiiib", -1, 500, 1, 2**31 - 1, 0) + FRAME.pack(1) + string(topic)

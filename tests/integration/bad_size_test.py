@@ -6,7 +6,7 @@ import os
 import struct
 import threading
 
-from attack import answers, flexible_header, refused, run
+from attack import answers, fill_partitions, flexible_header, refused, run
 from node import wait_for
 from raw_client import RawClient, batch, unsigned_varint
 from wire import Connection, header, string
@@ -276,10 +276,7 @@ def commits_of_megabytes(node):
 def fetches_of_everything(node):
     """Many partitions with 2^31-1 bytes wanted of each, by many clients at once."""
     client = RawClient(node.port, 60)
-    assert client.create_topics({"many": 500}) == {"many": 0}
-    value = os.urandom(100_000)
-    for partition in range(500):
-        assert client.produce("many", partition, batch([value]), acks=1)[0] == 0
+    fill_partitions(client, "many", 500, os.urandom(100_000))
     body = struct.pack(">iiiib", -1, 500, 1, 2**31 - 1, 0) + INT.pack(1) + string("many")
     wishes = [struct.pack(">iqi", partition, 0, 2**31 - 1) for partition in range(500)]
     request = header(1, 4) + body + array(wishes)
@@ -287,7 +284,8 @@ def fetches_of_everything(node):
 
     def fetch_all():
         try:
-            assert len(answers(node, request, 60)) > 40_000_000
+            size = len(answers(node, request, 60))
+            assert size > 40_000_000, size
         except Exception as error:
             failures.append(error)
 
