@@ -33,7 +33,7 @@ weir_test(postgres_verbs_test source/snapshot/request_test.cpp verify/verify_tes
   source/signals/signal_test.cpp LINK weir_connector_postgres)
 weir_test(postgres_sink_test sink/value_text_test.cpp sink/sink_test.cpp
   sink/evolution_plan_test.cpp sink/written_columns_test.cpp private_server.cpp
-  sink/keyless_loads_test.cpp sink/column_limit_test.cpp
+  sink/keyless_loads_test.cpp sink/column_limit_test.cpp sink/source_columns_test.cpp
   LINK weir_connector_postgres weir_converters weir_connector_suite)
 target_compile_definitions(postgres_sink_test PRIVATE
   WEIR_POSTGRES_PLUGIN="$<TARGET_FILE:weir_plugin_postgres>")
