@@ -1,8 +1,9 @@
 """Goal: if grants or gtid_mode keep changes from the source, it catches up or reports that.
 Method: change them on a server of its own, and compare the copy and /health with the server."""
+from cut_proxy import CutProxy
 from mysql_pipeline import FAMILY, ITEMS, logs_cascades, main, mysql_only, only_on
 from pipeline_process import weir
-from sync_pair import scenario
+from sync_pair import EVOLVING, scenario
 
 ONLY_MARKS = "revoke select on *.* from weir; grant select on shop.marks to weir;"
 
@@ -129,6 +130,9 @@ def a_named_table_without_its_grant_is_a_problem(shop):
     shop.capture = {"tables": ["marks", "items"]}
     shop.restart()
     shop.reports("may not read shop.items")
+    shop.source("create table if not exists items(id int primary key, n int, s varchar(20))")
+    if not shop.server.is_mariadb:  # MariaDB does not log the statement.
+        shop.reports("cannot read table shop.items")
     shop.source("grant select on *.* to weir")
     shop.equal("items")
     shop.until(lambda: not shop.source_problems(), "the problem has ended")
@@ -151,6 +155,8 @@ def cutover_refuses_if_a_pattern_may_match_hidden_tables(shop):
         shop.source("grant select on crm.* to weir; set global partial_revokes = off")
     shop.source(ONLY_MARKS)
     assert refuses(**{"table.include.list": r"shop\..*"})
+    shop.source("grant select on shop.* to weir")
+    assert refuses(**{"database.include.list": "shop.*"})
     shop.source("grant select on `%op`.* to weir")
     assert not refuses(tables=["*op.*"])
 
@@ -497,6 +503,58 @@ def a_fresh_grant_is_followed_despite_create_if_not_exists(shop):
     shop.source("""grant select on shop.* to weir;
         create table if not exists items(id int primary key, n int, s varchar(20))""")
     shop.equal("items")
+
+
+@scenario
+def a_fresh_grant_is_followed_under_a_pattern(shop):
+    server = shop.use_own_server()
+    shop.source(ITEMS + ONLY_MARKS)
+    shop.capture = {"dsn": server.dsn(database="")}
+    shop.start_copy()
+    shop.source("""grant select on shop.* to weir;
+        create table if not exists items(id int primary key, n int, s varchar(20))""")
+    shop.equal("items")
+
+
+@scenario
+def a_new_table_under_a_pattern_grant_needs_no_read(shop):
+    server = shop.use_own_server()
+    shop.source("revoke select on *.* from weir; grant select on `sho%`.* to weir")
+    shop.capture = {"dsn": server.dsn(database=""), "snapshot.repair": False}
+    shop.start_copy()
+    shop.source("""create database shop2; create table if not exists shop2.t(id int primary key);
+        insert into shop2.t values (1)""")
+    shop.settle()
+    assert not shop.source_problems(), shop.source_problems()
+
+
+@scenario
+def a_source_that_may_read_no_table_waits(shop):
+    shop.use_own_server()
+    shop.source(ITEMS + "revoke select on *.* from weir")
+    shop.capture = {"dsn": shop.server.dsn(database=""), "table.include.list": "shop.*"}
+    shop.more = shop.sink("copy", EVOLVING)
+    shop.run()
+    shop.reports("may not read shop.*", "GRANT SELECT")
+    shop.source("grant select on shop.* to weir")
+    shop.equal("items")
+
+
+@scenario
+def a_grant_is_followed_while_the_source_connects(shop):
+    def grant_before_probe(request):
+        if b"`weir probe` LIMIT 0" in request:
+            proxy.on_request = lambda _: None
+            server.sql("grant select on shop.* to weir")
+
+    server = shop.use_own_server()
+    shop.source(ITEMS + ONLY_MARKS)
+    proxy = CutProxy(server.port)
+    shop.cleanup.callback(proxy.close)
+    proxy.on_request = grant_before_probe
+    dsn = server.dsn(database="").replace(f":{server.port}", f":{proxy.port}")
+    shop.capture = {"dsn": dsn + "?ssl-mode=disabled", "tables": ["shop.*"]}
+    shop.start_copy("items")
 
 
 @scenario

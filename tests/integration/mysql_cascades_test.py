@@ -2,7 +2,7 @@
 Method: change keys and parents, also while Weir is stopped, and compare /health and the copy."""
 import json
 
-from mysql_pipeline import FAMILY, ITEMS, SWAP, binlog_end, logs_cascades, main, only_on
+from mysql_pipeline import FAMILY, ITEMS, SWAP, binlog_end, logs_cascades, main, only_on, take_over
 from mysql_server import PASSWORD
 from pipeline_process import weir
 from reading import read_to_end
@@ -226,26 +226,22 @@ def a_cascade_passes_through_a_key_that_is_gone_again(shop):
         delete from parents where id = 1; alter table toys drop foreign key owned""", "toys")
 
 
-def take_over(shop, backlog):
-    shop.source(FAMILY)
-    shop.capture = {"format": "debezium", "start_offsets": json.dumps(binlog_end(shop))}
-    shop.source(backlog)
-    shop.run()
-    shop.settle()
+def take_over_family(shop, backlog):
+    take_over(shop, FAMILY, backlog)
     if not logs_cascades(shop):
         shop.reports("shop.children", "before Weir took over")
 
 
 @scenario
 def a_takeover_reports_a_key_that_its_backlog_drops(shop):
-    take_over(shop, """create table fresh(id int primary key); insert into fresh values (1);
+    take_over_family(shop, """create table fresh(id int primary key); insert into fresh values (1);
         delete from parents where id = 1; alter table children drop foreign key belongs""")
     assert shop.ids("fresh", "c") == [1] and "shop.fresh" not in shop.source_problems()
 
 
 @scenario
 def a_takeover_reports_a_parents_renamed_column(shop):
-    take_over(shop, """update parents set id = 7 where id = 1;
+    take_over_family(shop, """update parents set id = 7 where id = 1;
         alter table parents rename column id to code""")
 
 

@@ -3,7 +3,7 @@ Method: stop the source, alter its offset over REST, and resume it."""
 import json
 import urllib.error
 
-from mysql_pipeline import ITEMS, binlog_end, main, only_on
+from mysql_pipeline import ITEMS, main, only_on, take_over
 from sync_pair import EVOLVING, scenario
 
 
@@ -111,27 +111,48 @@ def deleted_offsets_empty_no_copy_that_is_not_read_again(shop):
     shop.apply("t", "insert into t values (2)")
 
 
-def take_over(shop, backlog):
-    shop.source(ITEMS + """create table log(n int); insert into log values (1);
-        create table pairs(a int not null, b int not null, unique u(a))""")
-    shop.capture = {"format": "debezium", "start_offsets": json.dumps(binlog_end(shop))}
-    shop.source(backlog)
-    shop.run()
-    shop.settle()
+TAKEN_TABLES = ITEMS + """create table log(n int); insert into log values (1);
+    create table pairs(a int not null, b int not null, unique u(a));
+    create table parts(a int, b int, primary key(a, b));
+    create table ids(a int primary key, b int)"""
 
 
 @scenario
 def a_takeover_reads_a_column_that_its_backlog_replaces(shop):
-    take_over(shop, """alter table items drop s; alter table items add s text;
+    take_over(shop, TAKEN_TABLES, """alter table items drop s; alter table items add s text;
         alter table log add note text; create unique index by_n on items(n)""")
     shop.await_events("items", 3)
     assert [each["after"]["s"] for each in shop.events("items", "r")] == [None] * 3
-    assert not shop.source_problems()
+    if shop.server.is_mariadb:
+        assert not shop.source_problems()
+    else:
+        shop.reports("shop.items may have another key")
+        assert "shop.log" not in shop.source_problems()
+
+
+@scenario
+def a_takeover_reports_a_dropped_key_column(shop):
+    table = "ids" if shop.server.is_mariadb else "parts"
+    take_over(shop, TAKEN_TABLES, f"alter table {table} drop a")
+    shop.reports(f"shop.{table} may have another key")
+
+
+@scenario
+def a_takeover_reports_each_loss_of_a_unique_key(shop):
+    tables = "".join(f"create table {each}(a int not null, b int not null, unique u(a), unique(b));"
+                     for each in ("dropped", "nullable", "swapped"))
+    take_over(shop, TAKEN_TABLES + ";" + tables + "alter table ids modify b int not null unique",
+              """alter table dropped drop constraint u; alter table nullable modify a int null;
+        create table _swapped_gho like swapped; alter table _swapped_gho drop index u;
+        rename table swapped to _swapped_del, _swapped_gho to swapped;
+        alter table ids drop a; insert into ids values (1); alter table ids add primary key(b)""")
+    shop.reports("shop.dropped may have another key", "shop.nullable may have another key",
+                 "shop.swapped was altered by an online schema change", "shop.ids ")
 
 
 @scenario
 def a_takeover_reports_new_keys_and_repeated_rows(shop):
-    take_over(shop, """alter table items drop primary key, add primary key(n);
+    take_over(shop, TAKEN_TABLES, """alter table items drop primary key, add primary key(n);
         alter table log add m int default 5; alter table pairs drop index u, add unique u(a, b)""")
     shop.reports("shop.items may have another key", "shop.log was altered",
                  "shop.pairs may have another key")

@@ -37,6 +37,15 @@ def binlog_end(shop):
     return [{"partition": {"server": "shop"}, "offset": {"file": file, "pos": offset}}]
 
 
+def take_over(shop, tables, backlog):
+    """Starts the source at an offset between these statements, as after Debezium."""
+    shop.source(tables)
+    shop.capture = {"format": "debezium", "start_offsets": json.dumps(binlog_end(shop))}
+    shop.source(backlog)
+    shop.run()
+    shop.settle()
+
+
 def only_on(*wanted):
     """Restricts a scenario to these versions."""
     def restrict(function):

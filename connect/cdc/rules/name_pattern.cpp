@@ -104,6 +104,10 @@ const std::string& name_pattern::text() const {
     return compiled_->text;
 }
 
+bool name_pattern::is_expression() const {
+    return compiled_->expression.has_value();
+}
+
 const std::string& name_pattern::option() const {
     return compiled_->option;
 }

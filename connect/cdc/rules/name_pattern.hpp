@@ -25,6 +25,7 @@ class name_pattern {
     // parts: schema, table (and column).
     bool matches(std::span<const std::string_view> parts) const;
     const std::string& text() const;
+    bool is_expression() const;
     // The option in which the user wrote it.
     const std::string& option() const;
 

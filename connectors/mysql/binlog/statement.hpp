@@ -79,7 +79,7 @@ struct statement {
     bool may_drop_rows = false;  // existing rows may not fit a new key or constraint
     bool adds_unique_index = false;
     bool drops_index = false;
-    bool may_change_key = false;  // it adds or drops the index that gives records their key
+    bool may_change_key = false;  // it may change the index that gives records their key
     // Of CREATE TABLE ... LIKE. A trigger of pt-online-schema-change counts as an ALTER of the
     // table that it fills, with its own table as the model.
     std::optional<table_name> model = {};

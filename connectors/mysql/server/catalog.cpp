@@ -298,9 +298,8 @@ result<bool> has_primary_key(session& server, const table_name& name) {
     return !rows->empty();
 }
 
-result<bool> may_read_database(session& server, const std::string& database) {
-    const auto probe = server.execute("SELECT 1 FROM " +
-                                      quoted_name(table_name{database, probe_name}) + " LIMIT 0");
+result<bool> may_read(session& server, const table_name& name) {
+    const auto probe = server.execute("SELECT 1 FROM " + quoted_name(name) + " LIMIT 0");
     if (probe || is_missing_table(probe.error())) return true;
     if (probe.error().code != server_code::table_denied) return pass(probe);
     return false;
@@ -313,6 +312,11 @@ std::vector<std::string> read_grants(session& server) {
             out.push_back(row[0]);
     }
     return out;
+}
+
+result<> check_same_grants(session& server, const std::vector<std::string>& earlier) {
+    if (read_grants(server) == earlier) return {};
+    return fail("reconnecting after a change of the user's grants", error_kind::temporary);
 }
 
 result<std::vector<table_name>> list_child_tables(session& server) {

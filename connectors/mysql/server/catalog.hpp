@@ -57,11 +57,13 @@ result<std::string> find_stored_function(session& server, const std::set<std::st
 
 // No table or database has this name, so a query shows only whether a grant would cover it.
 inline constexpr auto probe_name = "weir probe";
-// False if the user has grants only on single tables.
-result<bool> may_read_database(session& server, const std::string& database);
+// Whether a grant covers the table, which need not exist.
+result<bool> may_read(session& server, const table_name& name);
 
 // The user's lines of SHOW GRANTS; none if the query fails.
 std::vector<std::string> read_grants(session& server);
+// Fails with a temporary error if the grants have changed, so that the source connects again.
+result<> check_same_grants(session& server, const std::vector<std::string>& earlier);
 
 // The tables that have a foreign key.
 result<std::vector<table_name>> list_child_tables(session& server);

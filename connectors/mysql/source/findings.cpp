@@ -10,6 +10,7 @@
 #include "connect/cdc/events/table_notices.hpp"
 #include "connectors/mysql/source/dialect.hpp"
 #include "connectors/mysql/source/filter_watch.hpp"
+#include "connectors/mysql/source/pattern_scope.hpp"
 #include "connectors/mysql/tables/cascade_watch.hpp"
 #include "connectors/mysql/tables/hidden_columns.hpp"
 #include "connectors/mysql/values/relation_of.hpp"
@@ -50,27 +51,13 @@ class setting_checker {
     const server_facts& facts_;
 };
 
-bool is_literal(const std::string& name) {
-    return !name.empty() && name.find_first_of("*?.[(|\\+^$") == std::string::npos;
-}
-
-// The pattern's parts before and after its first dot.
-table_name parts_of(const cdc::table_filter::entry& entry) {
-    const auto& text = entry.pattern.text();
-    const auto dot = std::min(text.find('.'), text.size());
-    table_name out = {text.substr(0, dot), text.substr(std::min(dot + 1, text.size()))};
-    if (out.database.ends_with('\\')) out.database.pop_back();
-    return out;
-}
-
 void check_filters(const server_facts& facts, const source_settings& settings,
                    std::span<const catalog_table> captured, std::vector<finding>& into) {
     std::set<std::string> databases;
     // A database may have no table yet. Debezium's lists ignore case, so they name none exactly.
     for (const auto& each : settings.tables.entries()) {
         auto name = parts_of(each);
-        const auto& option = each.pattern.option();
-        if (!each.exclude && (option == "tables" || option == "dsn") && is_literal(name.database) &&
+        if (!each.exclude && !each.pattern.is_expression() && is_literal_name(name.database) &&
             !name.table.contains('.'))
             databases.insert(std::move(name.database));
     }
@@ -117,41 +104,33 @@ void check_pattern(session& server, const cdc::table_filter::entry& entry,
                    std::vector<finding>& into) {
     const auto& text = entry.pattern.text();
     const auto name = parts_of(entry);
-    const bool names_database = is_literal(name.database);
-    const bool names_table = is_literal(name.table);
-    // A grant may cover a pattern of databases. For other patterns, only a global one is certain.
-    auto database = name.database;
-    if (const auto star = database.find('*'); star != database.npos)
-        database.replace(star, 1, probe_name);
-    if (!is_literal(database)) database = probe_name;
-    const auto probe = server.execute(
-        "SELECT 1 FROM " +
-        quoted_name(table_name{database, names_table ? name.table : probe_name}) + " LIMIT 0");
-    const bool is_denied = (!probe && probe.error().code == server_code::table_denied) ||
+    const bool names_database = is_literal_name(name.database);
+    const bool names_table = is_literal_name(name.table);
+    const auto& database = name.database;
+    const auto is_hidden = [&](const std::string& sample) {
+        return !may_read(server, {sample, names_table ? name.table : probe_name}).value_or(true);
+    };
+    const bool is_denied = std::ranges::any_of(sample_databases(database, probe_name), is_hidden) ||
                            (!names_database && has_revoked_database(server));
     const auto remedy = "Run: GRANT SELECT ON " + (names_database ? quoted_name(database) : "*") +
                         ".* TO " + account + ";";
-    const auto denied = !is_denied ? "" : names_database ? database : "*";
     if (matches_any(entry, captured)) {
         if (is_denied && !(names_database && names_table))
             into.push_back({.text = "the user may read only some tables of " +
                                     (names_database ? database : text) +
                                     ", so the snapshot lacks the others. " + remedy,
                             .option = entry.pattern.option(),
-                            .hides_tables = true,
-                            .denied_database = denied});
-    } else if (is_denied && names_database) {
+                            .hides_tables = true});
+    } else if (is_denied && (names_database || captured.empty())) {
         into.push_back({.is = severity::stops_new_source,
                         .text = "the user may not read " + text + ". " + remedy,
                         .option = entry.pattern.option(),
-                        .hides_tables = true,
-                        .denied_database = denied});
+                        .hides_tables = true});
     } else {
         into.push_back({.text = text + " matches no table that the user can see" +
                                 (is_denied ? ". " + remedy : ""),
                         .option = entry.pattern.option(),
-                        .hides_tables = is_denied,
-                        .denied_database = denied});
+                        .hides_tables = is_denied});
         if ((names_table && !entry.of_schema) ||
             (names_database && lacks_database(server, database)))
             into.back().misspelled = entry;
@@ -163,9 +142,9 @@ void check_pattern(session& server, const cdc::table_filter::entry& entry,
 bool seems_misspelled(session& server, const cdc::table_filter& filter,
                       const cdc::table_filter::entry& entry) {
     auto name = parts_of(entry);
-    const bool names_table = is_literal(name.table) && !entry.of_schema;
+    const bool names_table = is_literal_name(name.table) && !entry.of_schema;
     const bool has_wildcard = entry.pattern.text().find_first_of("*?[(|+") != std::string::npos;
-    if (!is_literal(name.database)) return names_table || !has_wildcard;
+    if (!is_literal_name(name.database)) return names_table || !has_wildcard;
     if (!has_wildcard && !names_table && !entry.of_schema) return true;
     if (!names_table) name.table = probe_name;
     const auto shown = server.query("SHOW CREATE TABLE " + quoted_name(name));

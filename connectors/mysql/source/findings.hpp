@@ -20,7 +20,6 @@ struct finding {
     std::optional<cdc::name_pattern> unused_rule = {};  // it may still match a former name
     bool loses_changes = false;                // the binlog lacks those that are made meanwhile
     bool hides_tables = false;                 // the catalog or binlog may lack captured tables
-    std::string denied_database = {};          // no grant covers all of it; "*" for a pattern
     std::optional<table_name> unfit_key = {};  // the text is this table's key_problem()
     // It names a table or a database that does not exist.
     std::optional<cdc::table_filter::entry> misspelled = {};

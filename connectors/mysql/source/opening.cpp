@@ -96,6 +96,7 @@ result<> opening::connect(const std::optional<error>& gap) {
     if (!facts) return pass(facts);
     task_.facts = std::move(*facts);
     if (auto waited = await_cluster(task_); !waited) return waited;
+    task_.grants = read_grants(*task_.server);
     auto captured = list_captured(*task_.server, task_.settings);
     if (!captured) return pass(captured);
     captured_ = std::move(*captured);
@@ -262,9 +263,6 @@ result<> opening::check_successor() {
 
 void opening::note_grants(std::span<const finding> found) {
     task_.may_hide_tables = std::ranges::any_of(found, &finding::hides_tables);
-    task_.denied_databases.clear();
-    for (const auto& each : found)
-        task_.denied_databases.insert(each.denied_database);
     task_.listed_tables.clear();
     for (const auto& each : captured_)
         task_.listed_tables.insert(each.name);
@@ -295,6 +293,8 @@ result<> opening::check_findings() {
         table_findings(*task_.server, task_.facts, task_.settings, captured_, reads_columns);
     if (!more) return pass(more);
     found.insert(found.end(), more->begin(), more->end());
+    // The findings would not show that the list of tables is incomplete.
+    if (auto checked = check_same_grants(*task_.server, task_.grants); !checked) return checked;
     note_grants(found);
     if (!has_no_position) follow_logging(std::ranges::any_of(found, &finding::loses_changes));
     std::string errors;

@@ -41,11 +41,11 @@ struct task_state {
     std::map<table_name, std::string> key_problems = {};
     std::string cascade_problem = {};
     std::string signal_problem = {};
-    std::string filter_problem = {};              // binlog_do_db may hide a database
-    std::string grant_problem = {};               // the user may read no table of a pattern
-    std::set<std::string> denied_databases = {};  // see finding::denied_database
-    std::set<table_name> listed_tables = {};      // the captured ones, when connecting
-    bool may_hide_tables = false;  // the user's grants do not cover the option `tables`
+    std::string filter_problem = {};          // binlog_do_db may hide a database
+    std::string grant_problem = {};           // the user may read no table of a pattern
+    std::vector<std::string> grants = {};     // before `listed_tables` was read
+    std::set<table_name> listed_tables = {};  // the captured ones, when connecting
+    bool may_hide_tables = false;             // the user's grants do not cover the option `tables`
 
     event_origin origin = {};
     std::unique_ptr<cdc::event_writer> writer = {};

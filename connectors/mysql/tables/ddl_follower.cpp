@@ -177,20 +177,37 @@ result<> ddl_follower::suspect_hidden_rows(statement& parsed) const {
     if (task_.facts.is_mariadb || !task_.may_hide_tables) return {};
     if (!parsed.may_exist || parsed.tables.empty()) return {};
     const auto& name = parsed.tables.front();
-    const auto* known = task_.tables.find_known(name);
-    if (known != nullptr && (known->is_present || known->is_dropped)) return {};
+    if (task_.tables.find(name) != nullptr) return {};
     if (!task_.settings.captures(name) || !task_.settings.snapshot.reads(name)) return {};
-    const auto sees_all = may_read_database(*task_.server, name.database);
+    // The next connection lists the table if it exists.
+    if (auto checked = check_same_grants(*task_.server, task_.grants); !checked) return checked;
+    const auto sees_all = may_read(*task_.server, {name.database, probe_name});
     if (!sees_all) return pass(sees_all);
-    // A pattern may match a database that was hidden when the source listed the tables.
-    const bool may_be_granted =
-        task_.denied_databases.contains("*") &&
-        std::ranges::count(task_.listed_tables, name.database, &table_name::database) == 0;
-    if (!*sees_all || may_be_granted)
-        parsed.effect = std::max(parsed.effect, row_effect::changes_values);
-    if (*sees_all && task_.denied_databases.contains(name.database))
-        return fail("reconnecting after a new grant on the database " + name.database,
-                    error_kind::temporary);
+    if (!*sees_all) parsed.effect = std::max(parsed.effect, row_effect::changes_values);
+    return {};
+}
+
+// After a takeover, the source may not yet know the key that the topic's records have.
+result<> ddl_follower::suspect_new_key(const table_state& table, statement& parsed) const {
+    if (!table.topic.has_records) return {};
+    if (table.definition) {
+        // An earlier statement may have seemed harmless because the catalog had this primary key.
+        const auto& taken_at = task_.stored.taken_at;
+        if (parsed.may_change_key && taken_at && task_.statement_place() < taken_at->place())
+            parsed.effect = row_effect::replaces_rows;
+        return {};
+    }
+    const bool drops_column = !parsed.dropped_columns.empty();
+    // MySQL takes a dropped column out of the key. MariaDB refuses to drop a part of it.
+    parsed.may_change_key |= drops_column && !task_.facts.is_mariadb;
+    const bool may_change_index = parsed.adds_unique_index || parsed.drops_index || drops_column ||
+                                  !parsed.dropped_constraints.empty() ||
+                                  !parsed.modified_columns.empty();
+    if (!may_change_index) return {};
+    // Without a primary key, a unique index gives records their key.
+    const auto is_keyed = has_primary_key(*task_.server, table.name);
+    if (!is_keyed) return pass(is_keyed);
+    parsed.may_change_key |= !*is_keyed;
     return {};
 }
 
@@ -204,13 +221,7 @@ result<> ddl_follower::complete_effects(statement& parsed) const {
     const auto effect = effect_on_generated_columns(*task_.server, *table, key, parsed);
     if (!effect) return pass(effect);
     parsed.effect = std::max({parsed.effect, *effect, effect_of_unique_index(*table, key, parsed)});
-    // Without a primary key, a unique index gives records their key.
-    if (!table->definition && table->topic.has_records &&
-        (parsed.adds_unique_index || parsed.drops_index)) {
-        const auto is_keyed = has_primary_key(*task_.server, table->name);
-        if (!is_keyed) return pass(is_keyed);
-        parsed.may_change_key |= !*is_keyed;
-    }
+    if (auto done = suspect_new_key(*table, parsed); !done) return done;
     if (shadowed == nullptr) return {};
     // The catalog may be ahead of the stream, but only it shows DDL that was not logged.
     const auto now = read_constraints(*task_.server, table->name);
@@ -470,6 +481,7 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
         auto lenient = parsed;
         lenient.is_strict = false;
         if (parsed.may_drop_rows || parsed.effect == row_effect::replaces_rows ||
+            (parsed.may_change_key && !shadowed->definition) ||
             renews_keys(*shadowed, key_of(*shadowed), lenient))
             shadowed->shadow.safe_name.clear();
         task_.tables.note_change(*shadowed);

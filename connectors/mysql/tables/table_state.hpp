@@ -42,8 +42,9 @@ struct ddl_marks {
     bool is_key_modified = false;  // a statement has modified a key column
     bool may_be_renamed = false;   // a RENAME has named it or a temporary table of its name
     bool may_be_unlogged = false;  // after a gap, or a move to another server
-    std::vector<std::string> added_columns = {};  // in lower case; also by a rename
-    bool has_unknown_columns = false;             // it may have gained columns besides those
+    // In lower case; also by a rename. Without a definition, modified columns count too.
+    std::vector<std::string> added_columns = {};
+    bool has_unknown_columns = false;  // it may have gained columns besides those
     // A table from outside the capture has replaced it, and should have no other columns.
     std::vector<std::string> expected_columns = {};
     declared_types types = {};  // the catalog may have lost these columns by now

@@ -1,0 +1,23 @@
+// pattern_scope: which databases and tables a pattern may match, so that the source can test the
+// user's grants on them. Pure.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "connect/cdc/rules/name_pattern.hpp"
+#include "connectors/mysql/model/table.hpp"
+
+namespace weir::connectors::mysql {
+
+// Whether a part of a pattern matches only one name.
+bool is_literal_name(const std::string& part);
+
+// The pattern's parts for the database and the table. In a database's part, * is any text.
+table_name parts_of(const connect::cdc::table_filter::entry& entry);
+
+// Names that stand for all databases of that part: only a grant on all of them covers each name.
+// `unused` is a name that no database has.
+std::vector<std::string> sample_databases(const std::string& part, const std::string& unused);
+
+}  // namespace weir::connectors::mysql

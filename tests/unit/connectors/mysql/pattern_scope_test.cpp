@@ -1,0 +1,53 @@
+// Goal: the databases whose grants the source tests stand for all that a pattern may match.
+// Method: patterns as users of Weir and of Debezium write them.
+#include "connectors/mysql/source/pattern_scope.hpp"
+
+#include <gtest/gtest.h>
+
+namespace weir::connectors::mysql {
+namespace {
+
+using pattern_language = connect::cdc::name_pattern::language;
+
+// The sample databases, and then the table's part.
+std::string scope_of(const std::string& text, pattern_language language, bool of_schema = false) {
+    const auto parts = parts_of({*connect::cdc::name_pattern::compile(text, language), of_schema});
+    std::string out;
+    for (const auto& each : sample_databases(parts.database, "X"))
+        out += each + " ";
+    return out + parts.table;
+}
+
+TEST(mysql_pattern_scope, a_star_may_match_nothing) {
+    constexpr auto glob = pattern_language::dotted_glob;
+    EXPECT_EQ(scope_of("shop.orders", glob), "shop orders");
+    EXPECT_EQ(scope_of("shop*.*", glob), "shopX shop *");
+    EXPECT_EQ(scope_of("*.orders", glob), "X orders");
+    EXPECT_EQ(scope_of("s*p*.*", glob), "X *");
+    EXPECT_EQ(scope_of("shop?.*", glob), "X *");
+}
+
+TEST(mysql_pattern_scope, an_expression_for_databases_has_no_table) {
+    constexpr auto expression = pattern_language::regular_expression;
+    EXPECT_EQ(scope_of("shop", expression, true), "shop *");
+    EXPECT_EQ(scope_of("shop.*", expression, true), "shopX shop *");
+    EXPECT_EQ(scope_of("shop.eu", expression, true), "X *");
+    EXPECT_EQ(scope_of("shop|crm", expression, true), "X *");
+}
+
+TEST(mysql_pattern_scope, an_expression_for_tables_is_split_at_the_dot_between_the_names) {
+    constexpr auto expression = pattern_language::regular_expression;
+    EXPECT_EQ(scope_of("shop.orders", expression), "shop orders");
+    EXPECT_EQ(scope_of("orders", expression), "orders ");
+    EXPECT_EQ(scope_of("shop\\.orders", expression), "shop orders");
+    EXPECT_EQ(scope_of("shop..*", expression), "shop .*");
+    EXPECT_EQ(scope_of("shop\\.(a|b)", expression), "shop (a|b)");
+    EXPECT_EQ(scope_of("tenant_.*\\..*", expression), "tenant_X tenant_ .*");
+    EXPECT_EQ(scope_of("tenant_.*.orders", expression), "tenant_X tenant_ orders");
+    EXPECT_EQ(scope_of("shop.*", expression), "shopX shop *");
+    EXPECT_EQ(scope_of("shop.orders|crm.people", expression), "X *");
+    EXPECT_EQ(scope_of("(shop|crm)\\.orders", expression), "X orders");
+}
+
+}  // namespace
+}  // namespace weir::connectors::mysql
