@@ -434,6 +434,7 @@ def other_exclusions_without_an_effect_are_problems(shop):
     shop.start_copy("items")
     for option, value, text in (("tables", ["!shpo.sec*"], "shpo.sec*"),
                                 ("table.exclude.list", "secrets", "secrets"),
+                                ("table.exclude.list", "shpo.*", "shpo.*"),
                                 ("table.exclude.list", r"^shop\.secerts$", r"^shop\.secerts$"),
                                 ("tables", ["!shop.shop.items"], "shop.shop.items"),
                                 ("tables", ["!shop.items "], "shop.items ")):
@@ -538,6 +539,18 @@ def a_source_that_may_read_no_table_waits(shop):
     shop.reports("may not read shop.*", "GRANT SELECT")
     shop.source("grant select on shop.* to weir")
     shop.equal("items")
+
+
+@scenario
+def a_database_before_a_wildcard_must_exist_but_may_be_empty(shop):
+    shop.use_own_server()
+    shop.source("create database fresh; revoke select on *.* from weir;"
+                "grant select on fresh.* to weir; grant select on `crn%`.* to weir")
+    shop.capture = {"dsn": shop.server.dsn(database=""), "table.include.list": "fresh.*,crn.*"}
+    shop.run()
+    shop.reports("crn.* matches no table")
+    shop.until(lambda: "streaming from" in shop.weir.log(), "the source has a position")
+    assert "fresh" not in shop.source_problems()
 
 
 @scenario

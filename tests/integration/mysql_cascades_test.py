@@ -246,6 +246,12 @@ def a_takeover_reports_a_parents_renamed_column(shop):
 
 
 @scenario
+def a_takeover_reports_a_dropped_parent(shop):
+    take_over_family(shop, """delete from parents where id = 1; set foreign_key_checks = 0;
+        drop table parents; set foreign_key_checks = 1""")
+
+
+@scenario
 def an_earlier_offset_reports_a_key_that_is_gone(shop):
     shop.source(FAMILY)
     shop.start_copy("children")

@@ -138,16 +138,27 @@ def a_takeover_reports_a_dropped_key_column(shop):
 
 
 @scenario
-def a_takeover_reports_each_loss_of_a_unique_key(shop):
+def a_takeover_reports_each_change_of_a_key(shop):
     tables = "".join(f"create table {each}(a int not null, b int not null, unique u(a), unique(b));"
                      for each in ("dropped", "nullable", "swapped"))
-    take_over(shop, TAKEN_TABLES + ";" + tables + "alter table ids modify b int not null unique",
+    take_over(shop, tables + "create table texts(s varchar(9) primary key)",
               """alter table dropped drop constraint u; alter table nullable modify a int null;
         create table _swapped_gho like swapped; alter table _swapped_gho drop index u;
         rename table swapped to _swapped_del, _swapped_gho to swapped;
-        alter table ids drop a; insert into ids values (1); alter table ids add primary key(b)""")
+        alter table texts convert to character set binary""")
     shop.reports("shop.dropped may have another key", "shop.nullable may have another key",
-                 "shop.swapped was altered by an online schema change", "shop.ids ")
+                 "shop.swapped was altered by an online", "shop.texts may have another key")
+
+
+@scenario
+def a_takeover_distrusts_a_primary_key_that_comes_later(shop):
+    changes = {"added": "add primary key(b)", "modified": "modify b int not null primary key"}
+    tables = ";".join(f"create table {each}(a int not null, b int not null, unique u(a), unique(b))"
+                      for each in changes)
+    take_over(shop, tables, ";".join(
+        f"alter table {table} drop index u; insert into {table} values (1, 1);"
+        f"alter table {table} {change}" for table, change in changes.items()))
+    shop.reports("shop.added was altered", "shop.modified was altered")
 
 
 @scenario

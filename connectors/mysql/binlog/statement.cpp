@@ -103,6 +103,8 @@ void read_modified_column(token_reader& tokens, std::string name, statement& int
              .is_nullable = !has_ahead(tokens, "not auto_increment serial key")});
     if (has_ahead(tokens, "auto_increment serial")) into.renumbered_columns.push_back(name);
     into.modified_columns.push_back(std::move(name));
+    into.may_change_key |=
+        has_ahead(tokens, "primary") || (has_ahead(tokens, "key") && !has_ahead(tokens, "unique"));
     into.sets_text_type |= tokens.is("tinytext text mediumtext long tinyblob blob mediumblob");
     into.may_drop_rows |=
         has_ahead(tokens, "unique key serial check references") || has_json_check(tokens);

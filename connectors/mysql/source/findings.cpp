@@ -92,10 +92,16 @@ bool has_revoked_database(session& server) {
     });
 }
 
-// The server may ignore the case of names, but patterns do not.
-bool lacks_database(session& server, const std::string& name) {
+// Whether the pattern names a database that does not exist. The server may ignore the case of
+// names, but globs do not.
+bool lacks_database(session& server, const cdc::table_filter::entry& entry) {
+    const auto name = parts_of(entry).database;
+    const auto prefix = base::lower(database_prefix(entry));
+    if (prefix.empty() && !is_literal_name(name)) return false;
     const auto rows = server.query("SHOW DATABASES");
-    return rows && std::ranges::none_of(*rows, [&](const auto& row) { return row[0] == name; });
+    return rows && std::ranges::none_of(*rows, [&](const auto& row) {
+               return prefix.empty() ? row[0] == name : base::lower(row[0]).starts_with(prefix);
+           });
 }
 
 // The catalog hides the tables that the user may not read, so only a query shows a missing grant.
@@ -107,11 +113,12 @@ void check_pattern(session& server, const cdc::table_filter::entry& entry,
     const bool names_database = is_literal_name(name.database);
     const bool names_table = is_literal_name(name.table);
     const auto& database = name.database;
-    const auto is_hidden = [&](const std::string& sample) {
+    const auto samples = sample_databases(database, probe_name);
+    const auto denials = std::ranges::count_if(samples, [&](const std::string& sample) {
         return !may_read(server, {sample, names_table ? name.table : probe_name}).value_or(true);
-    };
-    const bool is_denied = std::ranges::any_of(sample_databases(database, probe_name), is_hidden) ||
-                           (!names_database && has_revoked_database(server));
+    });
+    const bool is_denied = denials > 0 || (!names_database && has_revoked_database(server));
+    const bool needs_grant = names_database || !database_prefix(entry).empty() || captured.empty();
     const auto remedy = "Run: GRANT SELECT ON " + (names_database ? quoted_name(database) : "*") +
                         ".* TO " + account + ";";
     if (matches_any(entry, captured)) {
@@ -121,7 +128,7 @@ void check_pattern(session& server, const cdc::table_filter::entry& entry,
                                     ", so the snapshot lacks the others. " + remedy,
                             .option = entry.pattern.option(),
                             .hides_tables = true});
-    } else if (is_denied && (names_database || captured.empty())) {
+    } else if (needs_grant && denials == std::ssize(samples)) {
         into.push_back({.is = severity::stops_new_source,
                         .text = "the user may not read " + text + ". " + remedy,
                         .option = entry.pattern.option(),
@@ -131,8 +138,7 @@ void check_pattern(session& server, const cdc::table_filter::entry& entry,
                                 (is_denied ? ". " + remedy : ""),
                         .option = entry.pattern.option(),
                         .hides_tables = is_denied});
-        if ((names_table && !entry.of_schema) ||
-            (names_database && lacks_database(server, database)))
+        if ((names_table && !entry.of_schema) || lacks_database(server, entry))
             into.back().misspelled = entry;
     }
 }
@@ -144,6 +150,7 @@ bool seems_misspelled(session& server, const cdc::table_filter& filter,
     auto name = parts_of(entry);
     const bool names_table = is_literal_name(name.table) && !entry.of_schema;
     const bool has_wildcard = entry.pattern.text().find_first_of("*?[(|+") != std::string::npos;
+    if (auto prefix = database_prefix(entry); !prefix.empty()) name.database = std::move(prefix);
     if (!is_literal_name(name.database)) return names_table || !has_wildcard;
     if (!has_wildcard && !names_table && !entry.of_schema) return true;
     if (!names_table) name.table = probe_name;
@@ -152,7 +159,7 @@ bool seems_misspelled(session& server, const cdc::table_filter& filter,
         return std::ranges::none_of(filter.entries(), [&](const auto& each) {
             return !each.exclude && each.matches(name.database, name.table);
         });
-    if (!names_table) return lacks_database(server, name.database);
+    if (!names_table) return lacks_database(server, entry);
     if (!shown || shown->empty()) return true;
     // The server has found a table whose name has another case.
     const auto& text = shown->front()[1];
@@ -167,7 +174,9 @@ result<> check_exclusions(session& server, const source_settings& settings,
     const auto all = list_tables(server);
     if (!all) return pass(all);
     for (const auto& each : entries) {
-        if (!each.exclude || matches_any(each, *all) || is_system_database(parts_of(each).database))
+        if (!each.exclude || matches_any(each, *all)) continue;
+        if (is_system_database(parts_of(each).database) ||
+            is_system_database(database_prefix(each)))
             continue;
         into.push_back({.text = "the exclusion " + each.pattern.text() +
                                 " matches no table that the user can see",

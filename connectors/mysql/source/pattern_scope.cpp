@@ -49,6 +49,13 @@ table_name parts_of(const connect::cdc::table_filter::entry& entry) {
     return out;
 }
 
+std::string database_prefix(const connect::cdc::table_filter::entry& entry) {
+    const auto& text = entry.pattern.text();
+    if (!entry.pattern.is_expression() || !text.ends_with(".*")) return "";
+    const auto prefix = text.substr(0, text.size() - 2);
+    return is_literal_name(prefix) ? prefix : "";
+}
+
 // A grant may cover a pattern of databases. For other patterns, only a global one is certain.
 std::vector<std::string> sample_databases(const std::string& part, const std::string& unused) {
     if (is_literal_name(part)) return {part};

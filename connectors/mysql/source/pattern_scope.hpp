@@ -16,6 +16,10 @@ bool is_literal_name(const std::string& part);
 // The pattern's parts for the database and the table. In a database's part, * is any text.
 table_name parts_of(const connect::cdc::table_filter::entry& entry);
 
+// The database that Debezium's users mostly mean by an expression such as shop.*, which also
+// matches longer names. Empty for other patterns.
+std::string database_prefix(const connect::cdc::table_filter::entry& entry);
+
 // Names that stand for all databases of that part: only a grant on all of them covers each name.
 // `unused` is a name that no database has.
 std::vector<std::string> sample_databases(const std::string& part, const std::string& unused);

@@ -323,6 +323,7 @@ topic_state topic_in(const tree& json) {
             .filter_digest = std::string(json["filter_digest"].string()),
             .has_skipped_rows = json["skipped_rows"].is_true(),
             .had_key = json["had_key"].is_true(),
+            .has_assumed_key = json["assumed_key"].is_true(),
             .has_unfit_key = json["unfit_key"].is_true(),
             .difference = std::string(json["difference"].string()),
             .has_extra_rows = json["extra_rows"].is_true(),
@@ -475,6 +476,7 @@ std::string offset_of(const table_state& table) {
     if (table.topic.is_unfinished) out.set("unfinished", true);
     if (table.topic.had_key) out.set("had_key", true);
     if (table.topic.has_unfit_key) out.set("unfit_key", true);
+    if (table.topic.has_assumed_key) out.set("assumed_key", true);
     if (table.topic.was_truncated) out.set("truncated", true);
     if (const auto& end = table.ignored_repair_end; end.file != 0)
         out.set("ignored_repair", json_of(end));

@@ -387,13 +387,7 @@ void cascade_watch::follow_constraints(const table_name& child, const statement&
 
 void cascade_watch::report_unknown_keys(const statement& parsed) {
     if (task_.facts.logs_cascades()) return;
-    std::set<table_name> children;
-    if (!parsed.dropped_constraints.empty()) children.insert(parsed.tables.front());
-    if (!parsed.dropped_constraints.empty() || !parsed.renamed_columns.empty())
-        add_descendants(parsed.tables.front(), children);
-    for (const auto& [former, name] : parsed.renames)
-        add_descendants(name, children);
-    for (const auto& each : children) {
+    for (const auto& each : unlinked_by(parsed)) {
         if (auto* table = task_.tables.find(each); table != nullptr && table->topic.has_records)
             events_.note_difference(*table,
                                     "may have changed without events, by a foreign key that was "

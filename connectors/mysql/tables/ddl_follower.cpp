@@ -188,18 +188,16 @@ result<> ddl_follower::suspect_hidden_rows(statement& parsed) const {
 }
 
 // After a takeover, the source may not yet know the key that the topic's records have.
-result<> ddl_follower::suspect_new_key(const table_state& table, statement& parsed) const {
+result<> ddl_follower::suspect_new_key(table_state& table, statement& parsed) const {
     if (!table.topic.has_records) return {};
     if (table.definition) {
-        // An earlier statement may have seemed harmless because the catalog had this primary key.
-        const auto& taken_at = task_.stored.taken_at;
-        if (parsed.may_change_key && taken_at && task_.statement_place() < taken_at->place())
+        if (parsed.may_change_key && table.topic.has_assumed_key)
             parsed.effect = row_effect::replaces_rows;
         return {};
     }
     const bool drops_column = !parsed.dropped_columns.empty();
     // MySQL takes a dropped column out of the key. MariaDB refuses to drop a part of it.
-    parsed.may_change_key |= drops_column && !task_.facts.is_mariadb;
+    parsed.may_change_key |= parsed.converts_text || (drops_column && !task_.facts.is_mariadb);
     const bool may_change_index = parsed.adds_unique_index || parsed.drops_index || drops_column ||
                                   !parsed.dropped_constraints.empty() ||
                                   !parsed.modified_columns.empty();
@@ -208,14 +206,17 @@ result<> ddl_follower::suspect_new_key(const table_state& table, statement& pars
     const auto is_keyed = has_primary_key(*task_.server, table.name);
     if (!is_keyed) return pass(is_keyed);
     parsed.may_change_key |= !*is_keyed;
+    // The catalog is ahead of the stream, so a later statement may add that primary key.
+    table.topic.has_assumed_key |= *is_keyed;
+    task_.tables.note_change(table);
     return {};
 }
 
 result<> ddl_follower::complete_effects(statement& parsed) const {
     if (parsed.is == verb::create) return suspect_hidden_rows(parsed);
     if (parsed.is != verb::alter) return {};
-    const auto* shadowed = task_.tables.find_shadowed(parsed.tables.front());
-    const auto* table = shadowed != nullptr ? shadowed : task_.tables.find(parsed.tables.front());
+    auto* shadowed = task_.tables.find_shadowed(parsed.tables.front());
+    auto* table = shadowed != nullptr ? shadowed : task_.tables.find(parsed.tables.front());
     if (table == nullptr) return {};
     const auto key = key_of(*table);
     const auto effect = effect_on_generated_columns(*task_.server, *table, key, parsed);

@@ -27,7 +27,7 @@ class ddl_follower {
     result<> resolve_columns(statement& parsed) const;
     result<> add_catalog_columns(statement& parsed) const;
     result<> suspect_hidden_rows(statement& parsed) const;
-    result<> suspect_new_key(const table_state& table, statement& parsed) const;
+    result<> suspect_new_key(table_state& table, statement& parsed) const;
     result<> complete_effects(statement& parsed) const;
     // The columns of its record key; none without a definition.
     std::vector<std::uint16_t> key_of(const table_state& table) const;

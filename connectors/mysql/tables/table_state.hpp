@@ -94,6 +94,8 @@ struct topic_state {
     bool has_skipped_rows = false;               // a repair may have left out rows that it had
     // The source has seen a primary or unique key on this table, or on an earlier one of its name.
     bool had_key = false;
+    // After a takeover, a statement seemed to keep the key because the catalog had a primary one.
+    bool has_assumed_key = false;
     bool has_unfit_key = false;   // the table has a key_problem()
     std::string difference = {};  // why it differs from the table; continues "table NAME "
     bool has_extra_rows = false;  // only a truncate event removes the difference

@@ -49,5 +49,14 @@ TEST(mysql_pattern_scope, an_expression_for_tables_is_split_at_the_dot_between_t
     EXPECT_EQ(scope_of("(shop|crm)\\.orders", expression), "X orders");
 }
 
+TEST(mysql_pattern_scope, only_a_name_before_a_final_wildcard_is_a_prefix) {
+    const auto prefix_of = [](const char* text, pattern_language language) {
+        return database_prefix({*connect::cdc::name_pattern::compile(text, language)});
+    };
+    EXPECT_EQ(prefix_of("shop.*", pattern_language::regular_expression), "shop");
+    EXPECT_EQ(prefix_of("shop\\..*", pattern_language::regular_expression), "");
+    EXPECT_EQ(prefix_of("shop.*", pattern_language::dotted_glob), "");
+}
+
 }  // namespace
 }  // namespace weir::connectors::mysql
