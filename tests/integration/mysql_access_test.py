@@ -1,7 +1,9 @@
 """Goal: if grants or gtid_mode keep changes from the source, it catches up or reports that.
 Method: change them on a server of its own, and compare the copy and /health with the server."""
+import json
+
 from cut_proxy import CutProxy
-from mysql_pipeline import FAMILY, ITEMS, logs_cascades, main, mysql_only, only_on
+from mysql_pipeline import FAMILY, ITEMS, binlog_end, logs_cascades, main, mysql_only, only_on
 from pipeline_process import weir
 from sync_pair import EVOLVING, scenario
 
@@ -533,10 +535,10 @@ def a_new_table_under_a_pattern_grant_needs_no_read(shop):
 def a_source_that_may_read_no_table_waits(shop):
     shop.use_own_server()
     shop.source(ITEMS + "revoke select on *.* from weir")
-    shop.capture = {"dsn": shop.server.dsn(database=""), "table.include.list": "shop.*"}
+    shop.capture = {"dsn": shop.server.dsn(database="")}
     shop.more = shop.sink("copy", EVOLVING)
     shop.run()
-    shop.reports("may not read shop.*", "GRANT SELECT")
+    shop.reports("may not read *.*", "GRANT SELECT")
     shop.source("grant select on shop.* to weir")
     shop.equal("items")
 
@@ -551,6 +553,19 @@ def a_database_before_a_wildcard_must_exist_but_may_be_empty(shop):
     shop.reports("crn.* matches no table")
     shop.until(lambda: "streaming from" in shop.weir.log(), "the source has a position")
     assert "fresh" not in shop.source_problems()
+
+
+@scenario
+def a_takeover_waits_while_grants_hide_tables(shop):
+    shop.use_own_server()
+    shop.source(ITEMS + ONLY_MARKS)
+    shop.capture = {"format": "debezium", "start_offsets": json.dumps(binlog_end(shop))}
+    shop.run()
+    shop.reports("may read only some tables of shop", "on_difference")
+    shop.source("delete from items where id = 1; grant select on shop.* to weir")
+    shop.await_events("items", 1)
+    assert [each["before"]["id"] for each in shop.events("items", "d")] == [1]
+    assert not shop.events("items", "r")
 
 
 @scenario

@@ -246,9 +246,22 @@ def a_takeover_reports_a_parents_renamed_column(shop):
 
 
 @scenario
-def a_takeover_reports_a_dropped_parent(shop):
-    take_over_family(shop, """delete from parents where id = 1; set foreign_key_checks = 0;
-        drop table parents; set foreign_key_checks = 1""")
+def a_takeover_reports_a_cascade_through_a_dropped_table(shop):
+    toys = """create table toys(id int primary key, child int,
+        foreign key (child) references children(id) on delete cascade)"""
+    take_over(shop, FAMILY + toys, """delete from parents where id = 1; set foreign_key_checks = 0;
+        drop table children; set foreign_key_checks = 1""")
+    if not logs_cascades(shop):
+        shop.reports("shop.toys", "before Weir took over")
+
+
+def return_to(shop, offsets):
+    shop.settle()
+    shop.weir.ask("PUT", "/connectors/shop/stop")
+    shop.until(lambda: shop.weir.state("shop") == "STOPPED", "the source stops")
+    shop.weir.ask("PATCH", "/connectors/shop/offsets", {"offsets": offsets})
+    shop.weir.ask("PUT", "/connectors/shop/resume")
+    shop.settle()
 
 
 @scenario
@@ -257,14 +270,25 @@ def an_earlier_offset_reports_a_key_that_is_gone(shop):
     shop.start_copy("children")
     offsets = binlog_end(shop)
     shop.source("alter table children drop foreign key belongs")
-    shop.settle()
-    shop.weir.ask("PUT", "/connectors/shop/stop")
-    shop.until(lambda: shop.weir.state("shop") == "STOPPED", "the source stops")
-    shop.weir.ask("PATCH", "/connectors/shop/offsets", {"offsets": offsets})
-    shop.weir.ask("PUT", "/connectors/shop/resume")
-    shop.settle()
+    return_to(shop, offsets)
     if not logs_cascades(shop):
         shop.reports("shop.children", "before Weir took over")
+
+
+@scenario
+def an_earlier_offset_revives_no_child_of_a_swapped_table(shop):
+    shop.source(FAMILY)
+    shop.capture = {"on_cascade": "reread"}
+    shop.start_copy("children")
+    offsets = binlog_end(shop)
+    shop.apply("children", """insert into parents values (9); insert into children values (90, 9);
+        delete from parents where id = 9""")
+    shop.apply("children", """create table _children_new like children;
+        insert into _children_new select * from children;
+        rename table children to _children_old, _children_new to children;
+        drop table _children_old""")
+    return_to(shop, offsets)
+    shop.equal("children")
 
 
 @scenario

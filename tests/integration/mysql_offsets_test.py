@@ -138,16 +138,22 @@ def a_takeover_reports_a_dropped_key_column(shop):
 
 
 @scenario
-def a_takeover_reports_each_change_of_a_key(shop):
-    tables = "".join(f"create table {each}(a int not null, b int not null, unique u(a), unique(b));"
-                     for each in ("dropped", "nullable", "swapped"))
-    take_over(shop, tables + "create table texts(s varchar(9) primary key)",
-              """alter table dropped drop constraint u; alter table nullable modify a int null;
+def a_takeover_reports_each_loss_of_a_unique_key(shop):
+    tables = ";".join(f"create table {each}(a int not null, b int not null, unique u(a), unique(b))"
+                      for each in ("dropped", "nullable", "swapped"))
+    take_over(shop, tables, """alter table dropped drop constraint u;
+        alter table nullable modify a int null;
         create table _swapped_gho like swapped; alter table _swapped_gho drop index u;
-        rename table swapped to _swapped_del, _swapped_gho to swapped;
-        alter table texts convert to character set binary""")
-    shop.reports("shop.dropped may have another key", "shop.nullable may have another key",
-                 "shop.swapped was altered by an online", "shop.texts may have another key")
+        rename table swapped to _swapped_del, _swapped_gho to swapped""")
+    shop.reports("shop.dropped may have", "shop.nullable may have another key",
+                 "shop.swapped was altered by an online")
+
+
+@scenario
+def a_takeover_reports_a_converted_key(shop):
+    take_over(shop, "create table texts(s varchar(9) primary key)",
+              "alter table texts convert to character set binary")
+    shop.reports("shop.texts may have another key")
 
 
 @scenario

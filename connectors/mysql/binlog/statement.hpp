@@ -94,6 +94,7 @@ struct statement {
     std::vector<std::pair<std::string, std::string>> renamed_columns = {};
     bool may_lack_renamed_column = false;  // IF EXISTS
     bool has_hash_name = false;            // see is_hash_name()
+    bool precedes_takeover = false;        // see position::taken_at
     bool has_query = false;                // CREATE TABLE ... SELECT, logged without its rows
     std::vector<std::string> catalog_columns = {};  // of that table; see ddl_follower::resolve()
     std::set<std::string> calls = {};  // of a logged write or query: each name before a parenthesis

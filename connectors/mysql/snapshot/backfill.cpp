@@ -295,6 +295,7 @@ bool backfill::begin_chunk() {
             table, definition,
             table.reads.front().kind == read_kind::initial && !table.topic.has_records);
         table.ddl.may_be_unlogged = false;
+        if (std::exchange(table.topic.has_assumed_key, false)) task.tables.note_change(table);
         table.has_unread_difference = has_unread_difference;
     }
     if (job_->epoch != table.epoch || is_outdated(definition)) {

@@ -184,6 +184,8 @@ void change_writer::repair_damaged() {
 }
 
 result<> change_writer::follow_ddl(statement parsed) {
+    const auto& taken_at = with_.task.stored.taken_at;
+    parsed.precedes_takeover = taken_at && author_.precedes(*taken_at);
     if (auto resolved = ddl_.resolve(parsed); !resolved) return resolved;
     if (parsed.is == verb::rebuild) return ddl_.rebuild(parsed);
     if (parsed.is == verb::truncate) {
@@ -205,8 +207,7 @@ result<> change_writer::follow_ddl(statement parsed) {
         with_.binder.forget(each);
     const auto has_other_keys = with_.cascades.follow(parsed);
     if (!has_other_keys) return pass(has_other_keys);
-    if (const auto& taken_at = with_.task.stored.taken_at; taken_at && author_.precedes(*taken_at))
-        with_.cascades.report_unknown_keys(parsed);
+    if (parsed.precedes_takeover) with_.cascades.report_unknown_keys(parsed);
     if (*has_other_keys || !parsed.renames.empty()) with_.binder.forget_all();
     return with_.task.settings.events.keys.empty() ? result<>() : check_keys(parsed);
 }

@@ -104,6 +104,12 @@ bool lacks_database(session& server, const cdc::table_filter::entry& entry) {
            });
 }
 
+bool sees_no_database(session& server) {
+    const auto rows = server.query("SHOW DATABASES");
+    return rows &&
+           std::ranges::all_of(*rows, [](const auto& row) { return is_system_database(row[0]); });
+}
+
 // The catalog hides the tables that the user may not read, so only a query shows a missing grant.
 void check_pattern(session& server, const cdc::table_filter::entry& entry,
                    std::span<const catalog_table> captured, const std::string& account,
@@ -118,7 +124,6 @@ void check_pattern(session& server, const cdc::table_filter::entry& entry,
         return !may_read(server, {sample, names_table ? name.table : probe_name}).value_or(true);
     });
     const bool is_denied = denials > 0 || (!names_database && has_revoked_database(server));
-    const bool needs_grant = names_database || !database_prefix(entry).empty() || captured.empty();
     const auto remedy = "Run: GRANT SELECT ON " + (names_database ? quoted_name(database) : "*") +
                         ".* TO " + account + ";";
     if (matches_any(entry, captured)) {
@@ -128,7 +133,8 @@ void check_pattern(session& server, const cdc::table_filter::entry& entry,
                                     ", so the snapshot lacks the others. " + remedy,
                             .option = entry.pattern.option(),
                             .hides_tables = true});
-    } else if (needs_grant && denials == std::ssize(samples)) {
+    } else if (denials == std::ssize(samples) &&
+               (names_database || !database_prefix(entry).empty() || sees_no_database(server))) {
         into.push_back({.is = severity::stops_new_source,
                         .text = "the user may not read " + text + ". " + remedy,
                         .option = entry.pattern.option(),

@@ -302,6 +302,12 @@ result<> opening::check_findings() {
         task_.rule_problems.clear();
         task_.key_problems.clear();
     }
+    // A takeover would not follow the tables that the grants hide, although their topics have rows.
+    const bool is_takeover = !has_no_position && !task_.stored.has_surveyed;
+    if (const auto hidden = std::ranges::find_if(*more, &finding::hides_tables);
+        hidden != more->end() && is_takeover && !task_.settings.accepts_differences)
+        errors = hidden->text + " If the former connector has not captured such tables either, " +
+                 "set on_difference = \"accept\" for one start";
     for (const auto& each : found) {
         if (each.unused_rule && has_matched(task_.tables, *each.unused_rule)) continue;
         if (each.unused_rule) task_.rule_problems.emplace(each.text, *each.unused_rule);

@@ -52,6 +52,7 @@ table_name parts_of(const connect::cdc::table_filter::entry& entry) {
 std::string database_prefix(const connect::cdc::table_filter::entry& entry) {
     const auto& text = entry.pattern.text();
     if (!entry.pattern.is_expression() || !text.ends_with(".*")) return "";
+    if (entry.of_schema && entry.exclude) return "";  // often a precaution, as in tmp_.*
     const auto prefix = text.substr(0, text.size() - 2);
     return is_literal_name(prefix) ? prefix : "";
 }

@@ -197,7 +197,8 @@ result<> ddl_follower::suspect_new_key(table_state& table, statement& parsed) co
     }
     const bool drops_column = !parsed.dropped_columns.empty();
     // MySQL takes a dropped column out of the key. MariaDB refuses to drop a part of it.
-    parsed.may_change_key |= parsed.converts_text || (drops_column && !task_.facts.is_mariadb);
+    if (task_.stored.taken_at)
+        parsed.may_change_key |= parsed.converts_text || (drops_column && !task_.facts.is_mariadb);
     const bool may_change_index = parsed.adds_unique_index || parsed.drops_index || drops_column ||
                                   !parsed.dropped_constraints.empty() ||
                                   !parsed.modified_columns.empty();
@@ -519,6 +520,10 @@ void ddl_follower::rename(const statement& parsed) {
             if (shadowed->shadow.typed_name == name.table) shadowed->shadow.types.clear();
             task_.tables.note_change(*shadowed);
         }
+        // The original table may have had cascades that the catalog no longer shows.
+        if (auto* original = task_.tables.find_shadowed(former);
+            original != nullptr && parsed.precedes_takeover)
+            original->shadow.safe_name.clear();
         auto earlier = moved.extract(former);
         const auto* known = task_.tables.find_known(former);
         if (!earlier) vacated.insert(former);
