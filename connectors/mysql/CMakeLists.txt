@@ -16,7 +16,7 @@ weir_connector(mysql OPTIONAL
   source/option_table.cpp source/options.cpp source/position.cpp source/read_requests.cpp
   source/resume.cpp source/source.cpp source/source_offsets.cpp source/source_plan.cpp
   source/table_binder.cpp source/task_report.cpp tables/cascade_watch.cpp tables/cascades.cpp
-  source/pattern_scope.cpp tables/ddl_follower.cpp
+  source/pattern_scope.cpp tables/ddl_follower.cpp tables/takeover_backlog.cpp
   tables/definition.cpp tables/hidden_columns.cpp tables/kept_rows.cpp tables/key_effects.cpp
   tables/later_masks.cpp tables/read_history.cpp tables/table_book.cpp tables/table_events.cpp
   verify/create_text.cpp verify/cutover_survey.cpp verify/provided_tables.cpp

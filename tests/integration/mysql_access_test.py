@@ -157,8 +157,10 @@ def cutover_refuses_if_a_pattern_may_match_hidden_tables(shop):
         shop.source("grant select on crm.* to weir; set global partial_revokes = off")
     shop.source(ONLY_MARKS)
     assert refuses(**{"table.include.list": r"shop\..*"})
+    assert not refuses(**{"database.include.list": "shop", "table.include.list": r"^shop\.marks$"})
     shop.source("grant select on shop.* to weir")
     assert refuses(**{"database.include.list": "shop.*"})
+    assert not refuses(**{"database.include.list": "shop", "table.include.list": "shop.*"})
     shop.source("grant select on `%op`.* to weir")
     assert not refuses(tables=["*op.*"])
 
@@ -568,8 +570,8 @@ def a_takeover_waits_while_grants_hide_tables(shop):
     assert not shop.events("items", "r")
 
 
-@scenario
-def a_grant_is_followed_while_the_source_connects(shop):
+def connect_by_proxy(shop):
+    """Returns a function after which the source's next probe of its grants meets a new grant."""
     def grant_before_probe(request):
         if b"`weir probe` LIMIT 0" in request:
             proxy.on_request = lambda _: None
@@ -579,10 +581,26 @@ def a_grant_is_followed_while_the_source_connects(shop):
     shop.source(ITEMS + ONLY_MARKS)
     proxy = CutProxy(server.port)
     shop.cleanup.callback(proxy.close)
-    proxy.on_request = grant_before_probe
     dsn = server.dsn(database="").replace(f":{server.port}", f":{proxy.port}")
     shop.capture = {"dsn": dsn + "?ssl-mode=disabled", "tables": ["shop.*"]}
+    return lambda: setattr(proxy, "on_request", grant_before_probe)
+
+
+@scenario
+def a_grant_is_followed_while_the_source_connects(shop):
+    grant_at_probe = connect_by_proxy(shop)
+    grant_at_probe()
     shop.start_copy("items")
+
+
+@scenario
+@mysql_only
+def a_grant_is_followed_while_the_source_reads_a_create(shop):
+    grant_at_probe = connect_by_proxy(shop)
+    shop.start_copy()
+    grant_at_probe()
+    shop.source("create table if not exists items(id int primary key, n int, s varchar(20))")
+    shop.equal("items")
 
 
 @scenario

@@ -168,6 +168,23 @@ def a_takeover_distrusts_a_primary_key_that_comes_later(shop):
 
 
 @scenario
+def a_takeover_follows_tables_that_its_backlog_drops(shop):
+    take_over(shop, TAKEN_TABLES, """insert into log values (2), (3); drop table log, items;
+        rename table ids to renamed""")
+    assert [each["after"]["n"] for each in shop.events("log", "c")] == [2, 3]
+    assert not shop.source_problems(), shop.source_problems()
+    shop.source("create table items(id int primary key); create table ids(id int primary key)")
+    shop.reports("shop.items was replaced", "shop.ids was replaced")
+
+
+@scenario
+def a_takeover_reports_the_loss_of_a_chosen_key(shop):
+    take_over(shop, "create table t(id int primary key, code int not null unique)",
+              "alter table t rename column code to sku", {"message.key.columns": "shop.t:code"})
+    shop.reports("shop.t may have another key")
+
+
+@scenario
 def a_takeover_reports_new_keys_and_repeated_rows(shop):
     take_over(shop, TAKEN_TABLES, """alter table items drop primary key, add primary key(n);
         alter table log add m int default 5; alter table pairs drop index u, add unique u(a, b)""")

@@ -37,10 +37,11 @@ def binlog_end(shop):
     return [{"partition": {"server": "shop"}, "offset": {"file": file, "pos": offset}}]
 
 
-def take_over(shop, tables, backlog):
+def take_over(shop, tables, backlog, options=None):
     """Starts the source at an offset between these statements, as after Debezium."""
     shop.source(tables)
     shop.capture = {"format": "debezium", "start_offsets": json.dumps(binlog_end(shop))}
+    shop.capture |= options or {}
     shop.source(backlog)
     shop.run()
     shop.settle()

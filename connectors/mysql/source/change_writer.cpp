@@ -183,9 +183,13 @@ void change_writer::repair_damaged() {
     }
 }
 
-result<> change_writer::follow_ddl(statement parsed) {
+bool change_writer::precedes_takeover() const {
     const auto& taken_at = with_.task.stored.taken_at;
-    parsed.precedes_takeover = taken_at && author_.precedes(*taken_at);
+    return taken_at && author_.precedes(*taken_at);
+}
+
+result<> change_writer::follow_ddl(statement parsed) {
+    parsed.precedes_takeover = precedes_takeover();
     if (auto resolved = ddl_.resolve(parsed); !resolved) return resolved;
     if (parsed.is == verb::rebuild) return ddl_.rebuild(parsed);
     if (parsed.is == verb::truncate) {
@@ -301,7 +305,7 @@ result<> change_writer::adopt(bound_table& table) {
                base::equals_ignoring_case(each.tables.front().text(), table.name.text());
     };
     if (!table.state->is_present) {
-        ddl_.add_unannounced(*table.state, definition);
+        ddl_.add_unannounced(*table.state, definition, precedes_takeover());
         if (auto read = with_.cascades.read_tables({table.name}); !read) return read;
         with_.binder.forget_all();
     } else if (std::ranges::any_of(with_.stream.committed()->ddl, creates_it)) {

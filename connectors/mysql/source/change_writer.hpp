@@ -39,6 +39,7 @@ class change_writer {
     result<> begin(const transaction& committed);
     void repair_all();
     void repair_damaged();
+    bool precedes_takeover() const;
     result<> follow_ddl(statement parsed);
     result<> check_keys(const statement& parsed);
     void write_truncate(table_state& table);

@@ -1,6 +1,8 @@
 #include "connectors/mysql/source/findings.hpp"
 
 #include <algorithm>
+#include <map>
+#include <ranges>
 #include <set>
 
 #include "base/text/ascii.hpp"
@@ -119,10 +121,9 @@ void check_pattern(session& server, const cdc::table_filter::entry& entry,
     const bool names_database = is_literal_name(name.database);
     const bool names_table = is_literal_name(name.table);
     const auto& database = name.database;
-    const auto samples = sample_databases(database, probe_name);
-    const auto denials = std::ranges::count_if(samples, [&](const std::string& sample) {
-        return !may_read(server, {sample, names_table ? name.table : probe_name}).value_or(true);
-    });
+    const auto samples = sample_tables(entry, probe_name);
+    const auto denials = std::ranges::count_if(
+        samples, [&](const auto& each) { return !may_read(server, each).value_or(true); });
     const bool is_denied = denials > 0 || (!names_database && has_revoked_database(server));
     const auto remedy = "Run: GRANT SELECT ON " + (names_database ? quoted_name(database) : "*") +
                         ".* TO " + account + ";";
@@ -146,6 +147,24 @@ void check_pattern(session& server, const cdc::table_filter::entry& entry,
                         .hides_tables = is_denied});
         if ((names_table && !entry.of_schema) || lacks_database(server, entry))
             into.back().misspelled = entry;
+    }
+}
+
+void check_patterns(session& server, const cdc::table_filter& filter,
+                    std::span<const catalog_table> captured, const std::string& account,
+                    std::vector<finding>& into) {
+    std::map<bool, std::vector<finding>> lists;  // of databases, and of tables
+    for (const auto& each : filter.entries()) {
+        if (!each.exclude) check_pattern(server, each, captured, account, lists[each.of_schema]);
+    }
+    // A table must match both lists, so none is hidden if the grants cover one of them.
+    const bool is_covered = std::ranges::any_of(std::views::values(lists), [](const auto& found) {
+        return std::ranges::none_of(found, &finding::hides_tables);
+    });
+    for (auto& each : std::views::values(lists) | std::views::join) {
+        const bool is_moot = is_covered && each.hides_tables && each.is == severity::warning;
+        each.hides_tables &= !is_moot;
+        if (!is_moot || each.misspelled) into.push_back(std::move(each));
     }
 }
 
@@ -540,9 +559,7 @@ result<std::vector<finding>> pattern_findings(session& server, const source_sett
     const auto captured = account ? list_captured(server, settings) : pass(account);
     if (!captured) return pass(captured);
     std::vector<finding> out;
-    for (const auto& each : settings.tables.entries()) {
-        if (!each.exclude) check_pattern(server, each, *captured, *account, out);
-    }
+    check_patterns(server, settings.tables, *captured, *account, out);
     return out;
 }
 
@@ -556,9 +573,7 @@ result<std::vector<finding>> table_findings(session& server, const server_facts&
     if (facts.variable("log_bin") == "ON" && !facts.can_see_binlog)
         out.push_back({severity::stops_source, "the user may not see the binlog's position. " +
                                                    grant_advice("REPLICATION CLIENT", *account)});
-    for (const auto& each : settings.tables.entries()) {
-        if (!each.exclude) check_pattern(server, each, captured, *account, out);
-    }
+    check_patterns(server, settings.tables, captured, *account, out);
     for (const auto& each : settings.snapshot.only.entries()) {
         if (!matches_any(each, captured))
             out.push_back({severity::warning,

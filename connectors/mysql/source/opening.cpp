@@ -303,7 +303,7 @@ result<> opening::check_findings() {
         task_.key_problems.clear();
     }
     // A takeover would not follow the tables that the grants hide, although their topics have rows.
-    const bool is_takeover = !has_no_position && !task_.stored.has_surveyed;
+    const bool is_takeover = !has_no_position && !starts_over_ && !task_.stored.has_surveyed;
     if (const auto hidden = std::ranges::find_if(*more, &finding::hides_tables);
         hidden != more->end() && is_takeover && !task_.settings.accepts_differences)
         errors = hidden->text + " If the former connector has not captured such tables either, " +

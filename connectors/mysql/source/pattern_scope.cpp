@@ -5,17 +5,21 @@
 namespace weir::connectors::mysql {
 namespace {
 
-// Whether the expression has a | outside its parentheses.
-bool has_alternatives(std::string_view expression) {
+// Splits an expression at each | outside its parentheses, and removes the anchors.
+std::vector<std::string> alternatives_of(std::string_view expression) {
+    std::vector<std::string> out(1);
     int depth = 0;
     for (std::size_t at = 0; at < expression.size(); ++at) {
         const char each = expression[at];
-        if (each == '|' && depth == 0) return true;
-        if (each == '\\') ++at;
+        if (each == '|' && depth == 0)
+            out.emplace_back();
+        else if (depth != 0 || (each != '^' && each != '$') || out.back().ends_with('['))
+            out.back() += each;
+        if (each == '\\') out.back() += expression.substr(++at, 1);
         if (each == '(') ++depth;
         if (each == ')') --depth;
     }
-    return false;
+    return out;
 }
 
 // Users often leave the dot between the names unescaped.
@@ -31,30 +35,19 @@ table_name split_expression(const std::string& text) {
     return {text.substr(0, text.find('.')) + ".*", "*"};
 }
 
-}  // namespace
-
-bool is_literal_name(const std::string& part) {
-    return !part.empty() && part.find_first_of("*?.[(|\\+^${") == std::string::npos;
-}
-
-table_name parts_of(const connect::cdc::table_filter::entry& entry) {
+std::vector<table_name> alternative_parts(const connect::cdc::table_filter::entry& entry) {
     const auto& text = entry.pattern.text();
     if (!entry.pattern.is_expression()) {
         const auto dot = std::min(text.find('.'), text.size());
-        return {text.substr(0, dot), text.substr(std::min(dot + 1, text.size()))};
+        return {{text.substr(0, dot), text.substr(std::min(dot + 1, text.size()))}};
     }
-    if (has_alternatives(text)) return {"*", "*"};
-    auto out = entry.of_schema ? table_name{text, "*"} : split_expression(text);
-    if (const auto at = out.database.find(".*"); at != std::string::npos) out.database.erase(at, 1);
+    std::vector<table_name> out;
+    for (const auto& each : alternatives_of(text)) {
+        out.push_back(entry.of_schema ? table_name{each, "*"} : split_expression(each));
+        auto& database = out.back().database;
+        if (const auto at = database.find(".*"); at != database.npos) database.erase(at, 1);
+    }
     return out;
-}
-
-std::string database_prefix(const connect::cdc::table_filter::entry& entry) {
-    const auto& text = entry.pattern.text();
-    if (!entry.pattern.is_expression() || !text.ends_with(".*")) return "";
-    if (entry.of_schema && entry.exclude) return "";  // often a precaution, as in tmp_.*
-    const auto prefix = text.substr(0, text.size() - 2);
-    return is_literal_name(prefix) ? prefix : "";
 }
 
 // A grant may cover a pattern of databases. For other patterns, only a global one is certain.
@@ -65,6 +58,36 @@ std::vector<std::string> sample_databases(const std::string& part, const std::st
     const auto shortest = std::string(part).erase(star, 1);
     if (!is_literal_name(shortest)) return {unused};
     return {std::string(part).replace(star, 1, unused), shortest};
+}
+
+}  // namespace
+
+bool is_literal_name(const std::string& part) {
+    return !part.empty() && part.find_first_of("*?.[(|\\+^${") == std::string::npos;
+}
+
+table_name parts_of(const connect::cdc::table_filter::entry& entry) {
+    const auto all = alternative_parts(entry);
+    return all.size() == 1 ? all.front() : table_name{"*", "*"};
+}
+
+std::string database_prefix(const connect::cdc::table_filter::entry& entry) {
+    const auto& text = entry.pattern.text();
+    if (!entry.pattern.is_expression() || !text.ends_with(".*")) return "";
+    if (entry.of_schema && entry.exclude) return "";  // often a precaution, as in tmp_.*
+    const auto prefix = text.substr(0, text.size() - 2);
+    return is_literal_name(prefix) ? prefix : "";
+}
+
+std::vector<table_name> sample_tables(const connect::cdc::table_filter::entry& entry,
+                                      const std::string& unused) {
+    std::vector<table_name> out;
+    for (const auto& parts : alternative_parts(entry)) {
+        for (auto& database : sample_databases(parts.database, unused))
+            out.push_back(
+                {std::move(database), is_literal_name(parts.table) ? parts.table : unused});
+    }
+    return out;
 }
 
 }  // namespace weir::connectors::mysql

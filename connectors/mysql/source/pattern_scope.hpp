@@ -20,8 +20,9 @@ table_name parts_of(const connect::cdc::table_filter::entry& entry);
 // matches longer names. Empty for other patterns.
 std::string database_prefix(const connect::cdc::table_filter::entry& entry);
 
-// Names that stand for all databases of that part: only a grant on all of them covers each name.
-// `unused` is a name that no database has.
-std::vector<std::string> sample_databases(const std::string& part, const std::string& unused);
+// Names that stand for all tables that the pattern may match: only a grant on all of those covers
+// each name. No table or database has the name `unused`.
+std::vector<table_name> sample_tables(const connect::cdc::table_filter::entry& entry,
+                                      const std::string& unused);
 
 }  // namespace weir::connectors::mysql

@@ -11,6 +11,7 @@
 #include "connectors/mysql/tables/definition.hpp"
 #include "connectors/mysql/tables/hidden_columns.hpp"
 #include "connectors/mysql/tables/key_effects.hpp"
+#include "connectors/mysql/tables/takeover_backlog.hpp"
 
 namespace weir::connectors::mysql {
 namespace {
@@ -179,37 +180,11 @@ result<> ddl_follower::suspect_hidden_rows(statement& parsed) const {
     const auto& name = parsed.tables.front();
     if (task_.tables.find(name) != nullptr) return {};
     if (!task_.settings.captures(name) || !task_.settings.snapshot.reads(name)) return {};
-    // The next connection lists the table if it exists.
-    if (auto checked = check_same_grants(*task_.server, task_.grants); !checked) return checked;
     const auto sees_all = may_read(*task_.server, {name.database, probe_name});
     if (!sees_all) return pass(sees_all);
+    // After the probe, so that no grant is missed. The next connection lists the table.
+    if (auto checked = check_same_grants(*task_.server, task_.grants); !checked) return checked;
     if (!*sees_all) parsed.effect = std::max(parsed.effect, row_effect::changes_values);
-    return {};
-}
-
-// After a takeover, the source may not yet know the key that the topic's records have.
-result<> ddl_follower::suspect_new_key(table_state& table, statement& parsed) const {
-    if (!table.topic.has_records) return {};
-    if (table.definition) {
-        if (parsed.may_change_key && table.topic.has_assumed_key)
-            parsed.effect = row_effect::replaces_rows;
-        return {};
-    }
-    const bool drops_column = !parsed.dropped_columns.empty();
-    // MySQL takes a dropped column out of the key. MariaDB refuses to drop a part of it.
-    if (task_.stored.taken_at)
-        parsed.may_change_key |= parsed.converts_text || (drops_column && !task_.facts.is_mariadb);
-    const bool may_change_index = parsed.adds_unique_index || parsed.drops_index || drops_column ||
-                                  !parsed.dropped_constraints.empty() ||
-                                  !parsed.modified_columns.empty();
-    if (!may_change_index) return {};
-    // Without a primary key, a unique index gives records their key.
-    const auto is_keyed = has_primary_key(*task_.server, table.name);
-    if (!is_keyed) return pass(is_keyed);
-    parsed.may_change_key |= !*is_keyed;
-    // The catalog is ahead of the stream, so a later statement may add that primary key.
-    table.topic.has_assumed_key |= *is_keyed;
-    task_.tables.note_change(table);
     return {};
 }
 
@@ -223,7 +198,7 @@ result<> ddl_follower::complete_effects(statement& parsed) const {
     const auto effect = effect_on_generated_columns(*task_.server, *table, key, parsed);
     if (!effect) return pass(effect);
     parsed.effect = std::max({parsed.effect, *effect, effect_of_unique_index(*table, key, parsed)});
-    if (auto done = suspect_new_key(*table, parsed); !done) return done;
+    if (auto done = suspect_new_key(task_, *table, parsed); !done) return done;
     if (shadowed == nullptr) return {};
     // The catalog may be ahead of the stream, but only it shows DDL that was not logged.
     const auto now = read_constraints(*task_.server, table->name);
@@ -280,7 +255,9 @@ void ddl_follower::apply(const statement& parsed) {
                 keep_rules(*giver, parsed.tables[1 - index]);
         }
     }
+    prepare_renames(task_, parsed);
     rename(parsed);
+    note_vacated_names(task_, parsed);
 }
 
 result<> ddl_follower::rebuild(const statement& parsed) {
@@ -319,9 +296,13 @@ void ddl_follower::keep_rules(const table_state& former, const table_name& name)
     task_.tables.note_change(table);
 }
 
-void ddl_follower::add_unannounced(table_state& table, const table_definition& definition) {
-    events_.renew(table, task_.settings.snapshot.reads(table.name) ? read_kind::repair
-                                                                   : read_kind::definition);
+void ddl_follower::add_unannounced(table_state& table, const table_definition& definition,
+                                   bool precedes_takeover) {
+    // The former connector has delivered a table that was gone before the source listed them.
+    const bool is_taken_over = precedes_takeover && !task_.may_hide_tables;
+    const bool reads = !is_taken_over && task_.settings.snapshot.reads(table.name);
+    events_.renew(table, reads ? read_kind::repair : read_kind::definition);
+    table.topic.has_records |= is_taken_over;
     // A rename that the source has missed must not reveal a column.
     for (const auto& [name, former] : task_.tables.all()) {
         if (name == table.name || !former.is_present || former.rules.hidden_columns.empty() ||
@@ -520,10 +501,6 @@ void ddl_follower::rename(const statement& parsed) {
             if (shadowed->shadow.typed_name == name.table) shadowed->shadow.types.clear();
             task_.tables.note_change(*shadowed);
         }
-        // The original table may have had cascades that the catalog no longer shows.
-        if (auto* original = task_.tables.find_shadowed(former);
-            original != nullptr && parsed.precedes_takeover)
-            original->shadow.safe_name.clear();
         auto earlier = moved.extract(former);
         const auto* known = task_.tables.find_known(former);
         if (!earlier) vacated.insert(former);

@@ -17,7 +17,8 @@ class ddl_follower {
     void apply(const statement& parsed);
     result<> rebuild(const statement& parsed);
     // For a table that has rows in the stream but no CREATE, as if the catalog hides it.
-    void add_unannounced(table_state& table, const table_definition& definition);
+    void add_unannounced(table_state& table, const table_definition& definition,
+                         bool precedes_takeover);
     // For the first rows of CREATE TABLE ... SELECT.
     void hide_copied_columns(table_state& table, const table_definition& definition);
 
@@ -27,7 +28,6 @@ class ddl_follower {
     result<> resolve_columns(statement& parsed) const;
     result<> add_catalog_columns(statement& parsed) const;
     result<> suspect_hidden_rows(statement& parsed) const;
-    result<> suspect_new_key(table_state& table, statement& parsed) const;
     result<> complete_effects(statement& parsed) const;
     // The columns of its record key; none without a definition.
     std::vector<std::uint16_t> key_of(const table_state& table) const;

@@ -9,44 +9,45 @@ namespace {
 
 using pattern_language = connect::cdc::name_pattern::language;
 
-// The sample databases, and then the table's part.
 std::string scope_of(const std::string& text, pattern_language language, bool of_schema = false) {
-    const auto parts = parts_of({*connect::cdc::name_pattern::compile(text, language), of_schema});
     std::string out;
-    for (const auto& each : sample_databases(parts.database, "X"))
-        out += each + " ";
-    return out + parts.table;
+    for (const auto& each :
+         sample_tables({*connect::cdc::name_pattern::compile(text, language), of_schema}, "X"))
+        out += (out.empty() ? "" : " ") + each.database + "." + each.table;
+    return out;
 }
 
 TEST(mysql_pattern_scope, a_star_may_match_nothing) {
     constexpr auto glob = pattern_language::dotted_glob;
-    EXPECT_EQ(scope_of("shop.orders", glob), "shop orders");
-    EXPECT_EQ(scope_of("shop*.*", glob), "shopX shop *");
-    EXPECT_EQ(scope_of("*.orders", glob), "X orders");
-    EXPECT_EQ(scope_of("s*p*.*", glob), "X *");
-    EXPECT_EQ(scope_of("shop?.*", glob), "X *");
+    EXPECT_EQ(scope_of("shop.orders", glob), "shop.orders");
+    EXPECT_EQ(scope_of("shop*.*", glob), "shopX.X shop.X");
+    EXPECT_EQ(scope_of("*.orders", glob), "X.orders");
+    EXPECT_EQ(scope_of("s*p*.*", glob), "X.X");
+    EXPECT_EQ(scope_of("shop?.*", glob), "X.X");
 }
 
 TEST(mysql_pattern_scope, an_expression_for_databases_has_no_table) {
     constexpr auto expression = pattern_language::regular_expression;
-    EXPECT_EQ(scope_of("shop", expression, true), "shop *");
-    EXPECT_EQ(scope_of("shop.*", expression, true), "shopX shop *");
-    EXPECT_EQ(scope_of("shop.eu", expression, true), "X *");
-    EXPECT_EQ(scope_of("shop|crm", expression, true), "X *");
+    EXPECT_EQ(scope_of("shop", expression, true), "shop.X");
+    EXPECT_EQ(scope_of("shop.*", expression, true), "shopX.X shop.X");
+    EXPECT_EQ(scope_of("shop.eu", expression, true), "X.X");
+    EXPECT_EQ(scope_of("shop|crm", expression, true), "shop.X crm.X");
 }
 
 TEST(mysql_pattern_scope, an_expression_for_tables_is_split_at_the_dot_between_the_names) {
     constexpr auto expression = pattern_language::regular_expression;
-    EXPECT_EQ(scope_of("shop.orders", expression), "shop orders");
-    EXPECT_EQ(scope_of("orders", expression), "orders ");
-    EXPECT_EQ(scope_of("shop\\.orders", expression), "shop orders");
-    EXPECT_EQ(scope_of("shop..*", expression), "shop .*");
-    EXPECT_EQ(scope_of("shop\\.(a|b)", expression), "shop (a|b)");
-    EXPECT_EQ(scope_of("tenant_.*\\..*", expression), "tenant_X tenant_ .*");
-    EXPECT_EQ(scope_of("tenant_.*.orders", expression), "tenant_X tenant_ orders");
-    EXPECT_EQ(scope_of("shop.*", expression), "shopX shop *");
-    EXPECT_EQ(scope_of("shop.orders|crm.people", expression), "X *");
-    EXPECT_EQ(scope_of("(shop|crm)\\.orders", expression), "X orders");
+    EXPECT_EQ(scope_of("shop.orders", expression), "shop.orders");
+    EXPECT_EQ(scope_of("orders", expression), "orders.X");
+    EXPECT_EQ(scope_of("shop\\.orders", expression), "shop.orders");
+    EXPECT_EQ(scope_of("shop..*", expression), "shop.X");
+    EXPECT_EQ(scope_of("shop\\.(a|b)", expression), "shop.X");
+    EXPECT_EQ(scope_of("tenant_.*\\..*", expression), "tenant_X.X tenant_.X");
+    EXPECT_EQ(scope_of("tenant_.*.orders", expression), "tenant_X.orders tenant_.orders");
+    EXPECT_EQ(scope_of("shop.*", expression), "shopX.X shop.X");
+    EXPECT_EQ(scope_of("shop.orders|crm.people", expression), "shop.orders crm.people");
+    EXPECT_EQ(scope_of("^shop\\.orders$", expression), "shop.orders");
+    EXPECT_EQ(scope_of("shop\\.a\\$", expression), "shop.X");
+    EXPECT_EQ(scope_of("(shop|crm)\\.orders", expression), "X.orders");
 }
 
 TEST(mysql_pattern_scope, only_a_name_before_a_final_wildcard_is_a_prefix) {

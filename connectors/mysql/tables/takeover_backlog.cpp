@@ -1,0 +1,80 @@
+#include "connectors/mysql/tables/takeover_backlog.hpp"
+
+#include <algorithm>
+#include <array>
+#include <ranges>
+
+#include "connectors/mysql/server/catalog.hpp"
+
+namespace weir::connectors::mysql {
+namespace {
+
+// Whether the statement drops or renames a column of message.key.columns.
+bool removes_chosen_key(const task_state& task, const table_name& table, const statement& parsed) {
+    const auto is_chosen = [&](const std::string& column) {
+        const std::array<std::string_view, 3> name = {table.database, table.table, column};
+        return std::ranges::any_of(task.settings.events.keys, [&](const auto& rule) {
+            return std::ranges::any_of(rule.patterns,
+                                       [&](const auto& each) { return each.matches(name); });
+        });
+    };
+    return std::ranges::any_of(parsed.dropped_columns, is_chosen) ||
+           std::ranges::any_of(std::views::keys(parsed.renamed_columns), is_chosen);
+}
+
+}  // namespace
+
+result<> suspect_new_key(task_state& task, table_state& table, statement& parsed) {
+    if (!table.topic.has_records) return {};
+    if (table.definition) {
+        if (parsed.may_change_key && table.topic.has_assumed_key)
+            parsed.effect = row_effect::replaces_rows;
+        return {};
+    }
+    const bool drops_column = !parsed.dropped_columns.empty();
+    // MySQL takes a dropped column out of the key. MariaDB refuses to drop a part of it.
+    if (task.stored.taken_at)
+        parsed.may_change_key |= (drops_column && !task.facts.is_mariadb) || parsed.converts_text ||
+                                 removes_chosen_key(task, table.name, parsed);
+    const bool may_change_index = parsed.adds_unique_index || parsed.drops_index || drops_column ||
+                                  !parsed.dropped_constraints.empty() ||
+                                  !parsed.modified_columns.empty();
+    if (!may_change_index) return {};
+    // Without a primary key, a unique index gives records their key.
+    const auto is_keyed = has_primary_key(*task.server, table.name);
+    if (!is_keyed) return pass(is_keyed);
+    parsed.may_change_key |= !*is_keyed;
+    // A later statement may add that primary key.
+    table.topic.has_assumed_key |= *is_keyed;
+    task.tables.note_change(table);
+    return {};
+}
+
+void prepare_renames(task_state& task, const statement& parsed) {
+    if (!parsed.precedes_takeover) return;
+    const auto former_names = std::views::keys(parsed.renames);
+    for (const auto& [former, name] : parsed.renames) {
+        // The original table may have had cascades that the catalog no longer shows.
+        if (auto* original = task.tables.find_shadowed(former)) original->shadow.safe_name.clear();
+        // The name was free, so the records that the takeover has assumed do not exist.
+        auto* listed = task.tables.find(name);
+        if (listed != nullptr && !listed->definition && !parsed.may_be_temporary &&
+            std::ranges::count(former_names, name) == 0)
+            listed->topic.has_records = false;
+    }
+}
+
+void note_vacated_names(task_state& task, const statement& parsed) {
+    if (!parsed.precedes_takeover) return;
+    auto names = parsed.is == verb::drop ? parsed.tables : std::vector<table_name>();
+    std::ranges::copy(std::views::keys(parsed.renames), std::back_inserter(names));
+    for (const auto& name : names) {
+        if (!task.settings.captures(name)) continue;
+        auto& table = task.tables.entry(name);
+        if (table.id != 0) continue;
+        table.is_dropped = table.topic.has_records = true;
+        task.tables.note_change(table);
+    }
+}
+
+}  // namespace weir::connectors::mysql

@@ -1,0 +1,19 @@
+// takeover_backlog: DDL that the source reads after a takeover from another connector. The topics
+// then have records of tables that the source has never seen, and the catalog is ahead of the
+// stream.
+#pragma once
+
+#include "connectors/mysql/source/task_state.hpp"
+
+namespace weir::connectors::mysql {
+
+// Marks an ALTER that may give the table's records another key. Blocks.
+result<> suspect_new_key(task_state& task, table_state& table, statement& parsed);
+
+// Corrects the states of the names that a RENAME gives to tables. Precedes the statement's effects.
+void prepare_renames(task_state& task, const statement& parsed);
+
+// Remembers that the topics of dropped or renamed tables have records. Follows the effects.
+void note_vacated_names(task_state& task, const statement& parsed);
+
+}  // namespace weir::connectors::mysql
