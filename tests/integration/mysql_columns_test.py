@@ -1,5 +1,7 @@
 """Goal: a column of the copy that alters values is a problem, and the remedy corrects them.
 Method: create the copy with other types, or change the source's, and read the sink's problem."""
+import re
+
 from mysql_pipeline import ITEMS, main, only_on
 from pipeline_process import weir
 from postgres_capture import component
@@ -21,6 +23,33 @@ def a_type_that_the_copys_column_would_misread_is_a_problem(shop):
         shop.source(f"alter table {name} modify x {after}")
     problem(shop, "copy", "column x of table public.a .* alters its new values.*and 2 more tables")
     assert all(f"column x of table public.{name} " in shop.weir.log() for name in "bc")
+
+
+@scenario
+@only_on("8.0", "8.4", "9")  # MariaDB's JSON is a text.
+def the_advice_after_a_new_type_keeps_the_values(shop):
+    shop.source("""create table t(id int primary key, doc text, flag bit(1));
+        insert into t values (1, '{"a": 1}', 1)""")
+    shop.capture = {"format": "debezium"}
+    shop.start_copy()
+    shop.expect("select id from public.t", 1)
+    shop.source("alter table t modify doc json, modify flag tinyint")
+
+    def advice():
+        return set(re.findall(r"to follow, run: (ALTER TABLE [^;]*;)", shop.weir.log()))
+
+    shop.until(lambda: len(advice()) == 2, "advice for both columns")
+    shop.target("".join(advice()))
+    shop.expect("select (doc ->> 'a')::int + flag from public.t", 2)
+
+
+@scenario
+def flat_records_that_are_appended_give_a_warning(shop):
+    shop.source(ITEMS)
+    shop.capture = {"format": "flat", "tables": ["items"]}
+    shop.more = shop.sink("copy", {})
+    shop.run()
+    shop.until(lambda: "items gets a row for each change" in shop.weir.log(), "the warning")
 
 
 @scenario

@@ -296,10 +296,11 @@ result<void> view_builder::prepare_inputs() {
         const bool was_stream =
             std::exchange(input.is_stream, input.is_log || shape.kind == input_kind::stream);
         if (!input.is_stream && input.tracker.is_keyless)
-            return refuse(-1,
-                          fmt::format("the table in \"{}\" has no key; give it a primary key, or "
-                                      "read _op to use its changes as a stream",
-                                      shape.topic));
+            return refuse(
+                -1, fmt::format("the table in \"{}\" has no key; give it a primary key, or "
+                                "read _op to use its changes as a stream. If it has a key by now, "
+                                "delete the topic, and reset its source and then this view",
+                                shape.topic));
         const bool lacks_rows =
             input.has_rows && !input.is_stream &&
             (was_stream || (use != nullptr && input.reader.lacks_any(use->columns)));

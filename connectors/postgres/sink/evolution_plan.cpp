@@ -13,12 +13,23 @@ namespace {
 // The expression that converts a stored value for records without exact types.
 std::string coarse_cast(const target_column& stored, const std::string& quoted,
                         const std::string& type) {
-    if (type == "jsonb" && stored.declared_type != "json") return "to_jsonb(" + quoted + ")";
+    // A text column gets the new values as the texts of their documents.
+    const bool has_documents = stored.declared_type == "json" || stored.cast_type == "text" ||
+                               stored.cast_type.starts_with("character varying");
+    if (type == "jsonb" && !has_documents) return "to_jsonb(" + quoted + ")";
     // Records have no session, so their local times are read in UTC.
     const bool changes_zone = stored.cast_type.starts_with("timestamp") &&
                               type.starts_with("timestamp") && !type.ends_with("[]") &&
                               stored.cast_type.contains("without") != type.contains("without");
     return changes_zone ? quoted + " AT TIME ZONE 'UTC'" : quoted + "::" + type;
+}
+
+// Postgres casts a boolean or bits only to some types of numbers. Empty for other changes.
+std::string integer_cast(const target_column& stored, const std::string& quoted,
+                         const std::string& type) {
+    if (type != "smallint" && type != "bigint" && !type.starts_with("numeric")) return "";
+    if (stored.declared_type == "boolean") return quoted + "::integer";
+    return stored.family == type_family::bit ? quoted + "::bigint" : "";
 }
 
 // Postgres has no cast between numbers and times, or between bytes and decimals.
@@ -521,6 +532,7 @@ class evolution_planner : plan_draft {
             return;
         }
         if (!is_full_ || !can_follow) {
+            if (auto by = integer_cast(existing, name, type); !by.empty()) cast = change + by;
             out_.warnings.push_back(
                 described(column) + " changed from " + earlier.type + " to " + column.type +
                 " in the source, so values may be rounded or rejected; to follow, run: " + cast +

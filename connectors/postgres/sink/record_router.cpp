@@ -87,6 +87,10 @@ database_result<void> record_router::add(const weir_record& record, std::size_t 
     const routed input{record, index, **feed};
     if (value.is_unwrapped() && !input.feed.noted->note.is_unwrapped) {
         if (auto noted = tables_.notes().note_unwrapped(*input.feed.noted); !noted) return noted;
+        if (options_.guesses_keys() && !key.empty() && keys_for(input) == key_mode::none)
+            host_.warn("table " + input.feed.table->name.text() +
+                       " gets a row for each change, because the records are not change events; "
+                       "to keep a copy, set insert.mode = \"upsert\"");
     }
     // A flat record can describe a delete.
     const auto keys = keys_for(input);

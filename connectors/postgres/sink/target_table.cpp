@@ -140,7 +140,10 @@ target_column target_column_of(const named_row& row) {
 
 std::string changed_key_advice(const target_table& table, const table_use& use,
                                const sink_options& options) {
-    if (table.unique_indexes.empty()) return {};
+    if (table.unique_indexes.empty())
+        return use.has_events ? " If the source table has only now got that key, instead delete "
+                                "the topic, and reset its source and then this sink."
+                              : "";
     if (!use.has_events) {
         const auto& former = table.unique_indexes.front().constraint;
         if (former.empty() || !table.unique_indexes.front().owner.empty()) return {};
