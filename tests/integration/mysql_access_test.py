@@ -570,6 +570,22 @@ def a_takeover_waits_while_grants_hide_tables(shop):
     assert not shop.events("items", "r")
 
 
+@scenario
+def a_gap_before_a_takeover_starts_a_snapshot(shop):
+    server = shop.use_own_server()
+    shop.source(ITEMS + ONLY_MARKS)
+    shop.capture = {"format": "debezium", "start_offsets": json.dumps(binlog_end(shop)),
+                    "snapshot.mode": "when_needed"}
+    shop.run()
+    shop.reports("may read only some tables of shop")
+    shop.source("delete from items where id = 1; insert into items(id) values (9)")
+    server.purge_binlogs()
+    shop.source("grant select on shop.* to weir")
+    shop.await_events("items", 3)
+    assert shop.ids("items", "r") == [2, 3, 9]
+    shop.reports("shop.items", "may keep deleted rows")
+
+
 def connect_by_proxy(shop):
     """Returns a function after which the source's next probe of its grants meets a new grant."""
     def grant_before_probe(request):

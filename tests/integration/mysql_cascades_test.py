@@ -2,7 +2,17 @@
 Method: change keys and parents, also while Weir is stopped, and compare /health and the copy."""
 import json
 
-from mysql_pipeline import FAMILY, ITEMS, SWAP, binlog_end, logs_cascades, main, only_on, take_over
+from mysql_pipeline import (
+    FAMILY,
+    ITEMS,
+    SWAP,
+    binlog_end,
+    logs_cascades,
+    main,
+    only_on,
+    return_to,
+    take_over,
+)
 from mysql_server import PASSWORD
 from pipeline_process import weir
 from reading import read_to_end
@@ -255,15 +265,6 @@ def a_takeover_reports_a_cascade_through_a_dropped_table(shop):
         shop.reports("shop.toys", "before Weir took over")
 
 
-def return_to(shop, offsets):
-    shop.settle()
-    shop.weir.ask("PUT", "/connectors/shop/stop")
-    shop.until(lambda: shop.weir.state("shop") == "STOPPED", "the source stops")
-    shop.weir.ask("PATCH", "/connectors/shop/offsets", {"offsets": offsets})
-    shop.weir.ask("PUT", "/connectors/shop/resume")
-    shop.settle()
-
-
 @scenario
 def an_earlier_offset_reports_a_key_that_is_gone(shop):
     shop.source(FAMILY)
@@ -283,10 +284,10 @@ def an_earlier_offset_revives_no_child_of_a_swapped_table(shop):
     offsets = binlog_end(shop)
     shop.apply("children", """insert into parents values (9); insert into children values (90, 9);
         delete from parents where id = 9""")
-    shop.apply("children", """create table _children_new like children;
-        insert into _children_new select * from children;
-        rename table children to _children_old, _children_new to children;
-        drop table _children_old""")
+    shop.apply("children", """create table _children_gho like children;
+        insert into _children_gho select * from children;
+        rename table children to _children_del, _children_gho to children;
+        drop table _children_del""")
     return_to(shop, offsets)
     shop.equal("children")
 

@@ -277,7 +277,9 @@ def a_restart_empties_the_copy_of_a_memory_table(shop):
 
 @scenario
 def on_gap_must_not_contradict_when_needed(shop):
-    shop.capture = {"snapshot.mode": "when_needed", "on_gap": "resnapshot"}
+    shop.capture = {"snapshot.mode": "when_needed"}
+    assert shop.check(shop.text())[0] == 0
+    shop.capture["on_gap"] = "resnapshot"
     assert shop.check(shop.text())[0] == 0
     shop.capture["on_gap"] = "refuse"
     status, text = shop.check(shop.text())

@@ -3,7 +3,7 @@ Method: stop the source, alter its offset over REST, and resume it."""
 import json
 import urllib.error
 
-from mysql_pipeline import ITEMS, main, only_on, take_over
+from mysql_pipeline import ITEMS, binlog_end, main, only_on, return_to, take_over
 from sync_pair import EVOLVING, scenario
 
 
@@ -182,6 +182,32 @@ def a_takeover_reports_the_loss_of_a_chosen_key(shop):
     take_over(shop, "create table t(id int primary key, code int not null unique)",
               "alter table t rename column code to sku", {"message.key.columns": "shop.t:code"})
     shop.reports("shop.t may have another key")
+
+
+@scenario
+def a_takeover_reports_a_dropped_table_in_a_shared_topic(shop):
+    take_over(shop, "create table `a b`(id int primary key); create table a_b like `a b`",
+              "drop table `a b`")
+    shop.reports("shop.a_b has a topic with rows of shop.a b")
+
+
+@scenario
+@only_on("8.0", "8.4", "9")  # MariaDB allows no such key.
+def a_takeover_reports_new_values_in_a_generated_key(shop):
+    take_over(shop, "create table t(a decimal(5, 2), k int as (a * 100) stored primary key)",
+              "alter table t modify a decimal(5, 1)")
+    shop.reports("shop.t may have another key")
+
+
+@scenario
+def an_earlier_offset_keeps_the_copy_of_a_dropped_table(shop):
+    shop.source(ITEMS)
+    shop.start_copy("items")
+    offsets = binlog_end(shop)
+    shop.source("update items set n = 11 where id = 1; drop table items")
+    return_to(shop, offsets)
+    assert len(shop.events("items", "u")) == 2 and not shop.events("items", "t")
+    shop.expect("select sum(n) from shop.items", 61)
 
 
 @scenario

@@ -47,6 +47,16 @@ def take_over(shop, tables, backlog, options=None):
     shop.settle()
 
 
+def return_to(shop, offsets):
+    """Moves the running source to earlier offsets, and waits until it has caught up."""
+    shop.settle()
+    shop.weir.ask("PUT", "/connectors/shop/stop")
+    shop.until(lambda: shop.weir.state("shop") == "STOPPED", "the source stops")
+    shop.weir.ask("PATCH", "/connectors/shop/offsets", {"offsets": offsets})
+    shop.weir.ask("PUT", "/connectors/shop/resume")
+    shop.settle()
+
+
 def only_on(*wanted):
     """Restricts a scenario to these versions."""
     def restrict(function):

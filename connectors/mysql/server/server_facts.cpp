@@ -154,6 +154,7 @@ result<std::unique_ptr<session>> open_same_server(const connection_settings& log
 result<std::unique_ptr<session>> open_server(const connection_settings& login) {
     if (login.hosts.size() == 1) return session::open(login, login.hosts.front(), answer_timeout);
     std::string reasons;
+    std::string advice;
     std::unique_ptr<session> chosen;
     for (const auto& each : login.hosts) {
         auto opened = session::open(login, each, answer_timeout);
@@ -162,13 +163,12 @@ result<std::unique_ptr<session>> open_server(const connection_settings& login) {
             if (!chosen || is_ahead(**opened, *chosen)) chosen = std::move(*opened);
             continue;
         }
+        if (refuses_writes) advice = ". To use a read-only server, name it alone in dsn";
         reasons += (reasons.empty() ? "" : "; ") +
                    (refuses_writes ? each.text() + " is read-only" : refuses_writes.error().text);
     }
     if (chosen) return chosen;
-    return fail(
-        "no host is writable: " + reasons + ". To use a read-only server, name it alone in dsn",
-        error_kind::temporary);
+    return fail("no host is writable: " + reasons + advice, error_kind::temporary);
 }
 
 result<binlog_place> read_binlog_end(session& server) {

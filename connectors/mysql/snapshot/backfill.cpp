@@ -275,6 +275,21 @@ bool backfill::is_outdated(const table_definition& definition) const {
     return has_cascade && with_.history.tables[table.name].restarts < restarts_max;
 }
 
+// The stream has delivered newer versions of these rows.
+void backfill::drop_changed_rows() {
+    const auto& definition = *chunk_->definition;
+    const auto width = definition.columns.size();
+    std::size_t kept = 0;
+    for (std::size_t at = 0; at < chunk_->cells.size(); at += width) {
+        const auto row = std::span(chunk_->cells).subspan(at, width);
+        if (job_->window.has_changed(row, definition.key)) continue;
+        if (kept != at)
+            std::ranges::copy(row, chunk_->cells.begin() + static_cast<std::ptrdiff_t>(kept));
+        kept += width;
+    }
+    chunk_->cells.resize(kept);
+}
+
 // Returns whether the chunk is still valid.
 bool backfill::begin_chunk() {
     auto& task = with_.task;
@@ -333,17 +348,7 @@ bool backfill::begin_chunk() {
     excluded_ = read.kind == read_kind::repair
                     ? excluded_columns(*table.relation, task.settings.events)
                     : "";
-    // The stream has delivered newer versions of the other rows.
-    const auto width = definition.columns.size();
-    std::size_t kept = 0;
-    for (std::size_t at = 0; at < chunk_->cells.size(); at += width) {
-        const auto row = std::span(chunk_->cells).subspan(at, width);
-        if (job_->window.has_changed(row, definition.key)) continue;
-        if (kept != at)
-            std::ranges::copy(row, chunk_->cells.begin() + static_cast<std::ptrdiff_t>(kept));
-        kept += width;
-    }
-    chunk_->cells.resize(kept);
+    drop_changed_rows();
     next_row_ = 0;
     return is_writing_ = true;
 }

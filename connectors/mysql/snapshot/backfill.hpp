@@ -57,6 +57,7 @@ class backfill {
     // Ends the job and its request, which another attempt would not help.
     void fail_request(const std::string& reason);
     bool is_outdated(const table_definition& definition) const;
+    void drop_changed_rows();
     bool begin_chunk();
     void write_rows();
     cdc::snapshot_marker marker_of(bool ends_table) const;

@@ -503,6 +503,7 @@ void opening::survey() {
         // Its readers may have got the existing rows in another way.
         table.topic.has_records |= !reads;
         table.topic.has_changes = false;
+        if (is_takeover && !lost_changes_.empty()) events_.reload(table, lost_changes_);
     }
     for (const auto& each : captured_)
         events_.follow_key_problem(task_.tables.entry(each.name));

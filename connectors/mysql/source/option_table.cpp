@@ -63,11 +63,12 @@ constexpr sdk::option rows[] = {
              "salted hash. Default: true."},
     shared_option("columns.plain_keys"),
     shared_option("transaction.memory"),
+    // Without a default, so that only a value that the user has set can contradict snapshot.mode.
     {.name = "on_gap",
-     .initial = "refuse",
      .valid = "refuse|resnapshot|accept",
      .text = "Action when the binlog lacks changes. refuse: stop with an error; resnapshot: read "
-             "the tables again; accept: continue without the lost changes."},
+             "the tables again; accept: continue without the lost changes. Default: refuse, or "
+             "resnapshot with snapshot.mode = when_needed."},
     {.name = "on_cascade",
      .initial = "warn",
      .valid = "warn|reread",

@@ -15,7 +15,11 @@ std::vector<std::string> alternatives_of(std::string_view expression) {
             out.emplace_back();
         else if (depth != 0 || (each != '^' && each != '$') || out.back().ends_with('['))
             out.back() += each;
-        if (each == '\\') out.back() += expression.substr(++at, 1);
+        if (each == '\\') {
+            const auto escaped = expression.substr(++at, 1);
+            if (escaped == "-" || escaped == "_") out.back().pop_back();
+            out.back() += escaped;
+        }
         if (each == '(') ++depth;
         if (each == ')') --depth;
     }
@@ -27,12 +31,26 @@ table_name split_expression(const std::string& text) {
     if (!text.contains('.')) return {text, ""};
     if (const auto at = text.find("\\."); at != text.npos)
         return {text.substr(0, at), text.substr(at + 2)};
+    if (const auto at = text.find("[.]"); at != text.npos)
+        return {text.substr(0, at), text.substr(at + 3)};
     for (auto at = text.find('.'); at != text.npos; at = text.find('.', at + 1)) {
         const bool is_repeated = text.find_first_of("*+?{", at) == at + 1;
         if (!is_repeated) return {text.substr(0, at), text.substr(at + 1)};
     }
     // Any wildcard may match the dot, so only the text before the first one is certain.
     return {text.substr(0, text.find('.')) + ".*", "*"};
+}
+
+// Expands the first group of a database's part, as in shop_(eu|us).
+std::vector<std::string> expand_group(const std::string& part) {
+    const auto open = part.find('(');
+    const auto close = part.find(')', open);
+    if (close == part.npos || part.find_first_of("*?+{", close) == close + 1) return {part};
+    auto out = alternatives_of(std::string_view(part).substr(open + 1, close - open - 1));
+    if (!std::ranges::all_of(out, is_literal_name)) return {part};
+    for (auto& each : out)
+        each = part.substr(0, open) + each + part.substr(close + 1);
+    return out;
 }
 
 std::vector<table_name> alternative_parts(const connect::cdc::table_filter::entry& entry) {
@@ -43,9 +61,11 @@ std::vector<table_name> alternative_parts(const connect::cdc::table_filter::entr
     }
     std::vector<table_name> out;
     for (const auto& each : alternatives_of(text)) {
-        out.push_back(entry.of_schema ? table_name{each, "*"} : split_expression(each));
-        auto& database = out.back().database;
-        if (const auto at = database.find(".*"); at != database.npos) database.erase(at, 1);
+        const auto parts = entry.of_schema ? table_name{each, "*"} : split_expression(each);
+        for (auto& database : expand_group(parts.database)) {
+            if (const auto at = database.find(".*"); at != database.npos) database.erase(at, 1);
+            out.push_back({std::move(database), parts.table});
+        }
     }
     return out;
 }

@@ -253,6 +253,14 @@ void add_hidden_columns(const table_state& table, tree& into) {
     into.set("truncated_columns", std::move(truncated));
 }
 
+void add_topic_flags(const topic_state& topic, tree& into) {
+    if (topic.is_unfinished) into.set("unfinished", true);
+    if (topic.had_key) into.set("had_key", true);
+    if (topic.has_unfit_key) into.set("unfit_key", true);
+    if (topic.has_assumed_key) into.set("assumed_key", true);
+    if (topic.was_truncated) into.set("truncated", true);
+}
+
 // A key becomes a part of a query.
 bool is_literal(const std::string& text) {
     return std::ranges::all_of(text, [](char each) {
@@ -473,11 +481,7 @@ std::string offset_of(const table_state& table) {
                              {"extra_rows", table.topic.has_extra_rows}});
     if (table.definition) out.set("definition", json_of(*table.definition, table.hidden_defaults));
     if (table.masks != mask_marks()) out.set("masks", json_of(table.masks));
-    if (table.topic.is_unfinished) out.set("unfinished", true);
-    if (table.topic.had_key) out.set("had_key", true);
-    if (table.topic.has_unfit_key) out.set("unfit_key", true);
-    if (table.topic.has_assumed_key) out.set("assumed_key", true);
-    if (table.topic.was_truncated) out.set("truncated", true);
+    add_topic_flags(table.topic, out);
     if (const auto& end = table.ignored_repair_end; end.file != 0)
         out.set("ignored_repair", json_of(end));
     if (const auto& end = table.keys_read_at; end.file != 0) out.set("keys_read_at", json_of(end));

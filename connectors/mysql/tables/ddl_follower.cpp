@@ -197,6 +197,9 @@ result<> ddl_follower::complete_effects(statement& parsed) const {
     const auto key = key_of(*table);
     const auto effect = effect_on_generated_columns(*task_.server, *table, key, parsed);
     if (!effect) return pass(effect);
+    // Without a definition, the generated column may be a part of the key.
+    parsed.may_change_key |=
+        *effect != row_effect::none && !table->definition && task_.stored.taken_at;
     parsed.effect = std::max({parsed.effect, *effect, effect_of_unique_index(*table, key, parsed)});
     if (auto done = suspect_new_key(task_, *table, parsed); !done) return done;
     if (shadowed == nullptr) return {};
@@ -257,7 +260,7 @@ void ddl_follower::apply(const statement& parsed) {
     }
     prepare_renames(task_, parsed);
     rename(parsed);
-    note_vacated_names(task_, parsed);
+    note_vacated_names(task_, events_, parsed);
 }
 
 result<> ddl_follower::rebuild(const statement& parsed) {
@@ -298,6 +301,8 @@ void ddl_follower::keep_rules(const table_state& former, const table_name& name)
 
 void ddl_follower::add_unannounced(table_state& table, const table_definition& definition,
                                    bool precedes_takeover) {
+    // A truncate event would empty the copies of a table that can no longer be read.
+    if (precedes_takeover && table.is_dropped && table.definition) return events_.resume(table);
     // The former connector has delivered a table that was gone before the source listed them.
     const bool is_taken_over = precedes_takeover && !task_.may_hide_tables;
     const bool reads = !is_taken_over && task_.settings.snapshot.reads(table.name);

@@ -384,14 +384,18 @@ void table_events::renew(table_state& table, read_kind read) {
     task_.tables.add_read(table, {read});
 }
 
-void table_events::resume_unread(table_state& table) {
-    later_masks_.note_return(table);
+void table_events::resume(table_state& table) {
     table.is_present = true;
     table.note_unknown_change();
+    task_.tables.add_read(table, {read_kind::definition});
+}
+
+void table_events::resume_unread(table_state& table) {
+    later_masks_.note_return(table);
+    resume(table);
     note_difference(
         table, "was not captured for a while, and the snapshot options do not allow reading it",
         true);
-    task_.tables.add_read(table, {read_kind::definition});
 }
 
 void table_events::remove(table_state& table, std::string_view cause) {
@@ -405,6 +409,9 @@ void table_events::remove(table_state& table, std::string_view cause) {
     table.is_present = false;
     table.is_dropped = !cause.empty();
     table.relation.reset();
+    // Only the former connector has written its records.
+    if (task_.stored.taken_at && table.topic.has_records && table.topic.destinations.empty())
+        note_route(table, {.schema = table.name.database, .table = table.name.table});
     note_left_topic(table);
     has_removed_tables_ = true;
     for (const auto& each : std::exchange(table.reads, {})) {

@@ -46,6 +46,8 @@ class table_events {
     void note_unknown_origin(const table_state& table, std::string_view cause);
     // Another table has the name now, or the table is captured again. `read` is queued.
     void renew(table_state& table, read_kind read);
+    // The stream has returned to a place before the table's removal.
+    void resume(table_state& table);
     // The table is captured again, but may not be read. Its topic keeps its rows.
     void resume_unread(table_state& table);
     // `cause` is for the last definition event: dropped or renamed. Empty: it is only not captured.

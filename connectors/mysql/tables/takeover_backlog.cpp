@@ -64,7 +64,7 @@ void prepare_renames(task_state& task, const statement& parsed) {
     }
 }
 
-void note_vacated_names(task_state& task, const statement& parsed) {
+void note_vacated_names(task_state& task, table_events& events, const statement& parsed) {
     if (!parsed.precedes_takeover) return;
     auto names = parsed.is == verb::drop ? parsed.tables : std::vector<table_name>();
     std::ranges::copy(std::views::keys(parsed.renames), std::back_inserter(names));
@@ -72,7 +72,8 @@ void note_vacated_names(task_state& task, const statement& parsed) {
         if (!task.settings.captures(name)) continue;
         auto& table = task.tables.entry(name);
         if (table.id != 0) continue;
-        table.is_dropped = table.topic.has_records = true;
+        table.topic.has_records = true;
+        events.remove(table, "dropped");
         task.tables.note_change(table);
     }
 }

@@ -3,7 +3,7 @@
 // stream.
 #pragma once
 
-#include "connectors/mysql/source/task_state.hpp"
+#include "connectors/mysql/tables/table_events.hpp"
 
 namespace weir::connectors::mysql {
 
@@ -14,6 +14,6 @@ result<> suspect_new_key(task_state& task, table_state& table, statement& parsed
 void prepare_renames(task_state& task, const statement& parsed);
 
 // Remembers that the topics of dropped or renamed tables have records. Follows the effects.
-void note_vacated_names(task_state& task, const statement& parsed);
+void note_vacated_names(task_state& task, table_events& events, const statement& parsed);
 
 }  // namespace weir::connectors::mysql

@@ -47,7 +47,11 @@ TEST(mysql_pattern_scope, an_expression_for_tables_is_split_at_the_dot_between_t
     EXPECT_EQ(scope_of("shop.orders|crm.people", expression), "shop.orders crm.people");
     EXPECT_EQ(scope_of("^shop\\.orders$", expression), "shop.orders");
     EXPECT_EQ(scope_of("shop\\.a\\$", expression), "shop.X");
-    EXPECT_EQ(scope_of("(shop|crm)\\.orders", expression), "X.orders");
+    EXPECT_EQ(scope_of("(shop|crm)\\.orders", expression), "shop.orders crm.orders");
+    EXPECT_EQ(scope_of("shop_(eu|us)[.].*", expression), "shop_eu.X shop_us.X");
+    EXPECT_EQ(scope_of("shop(_eu)*\\.orders", expression), "X.orders");
+    EXPECT_EQ(scope_of("(shop\\.a|crm\\.b)", expression), "X.X");
+    EXPECT_EQ(scope_of("my\\-db\\..*", expression), "my-db.X");
 }
 
 TEST(mysql_pattern_scope, only_a_name_before_a_final_wildcard_is_a_prefix) {
