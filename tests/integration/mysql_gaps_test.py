@@ -276,6 +276,14 @@ def a_restart_empties_the_copy_of_a_memory_table(shop):
 
 
 @scenario
+def the_options_of_a_schema_history_give_a_warning(shop):
+    assert "no effect" not in shop.check(shop.text())[1]
+    shop.capture = {"schema.history.internal.kafka.topic": "history"}
+    status, text = shop.check(shop.text())
+    assert status == 0 and "schema.history.internal: has no effect" in text, text
+
+
+@scenario
 def on_gap_must_not_contradict_when_needed(shop):
     shop.capture = {"snapshot.mode": "when_needed"}
     assert shop.check(shop.text())[0] == 0

@@ -173,7 +173,8 @@ def a_takeover_follows_tables_that_its_backlog_drops(shop):
         rename table ids to renamed""")
     assert [each["after"]["n"] for each in shop.events("log", "c")] == [2, 3]
     assert not shop.source_problems(), shop.source_problems()
-    shop.source("create table items(id int primary key); create table ids(id int primary key)")
+    shop.source("""drop table if exists items; create table items(id int primary key);
+        create table ids(id int primary key)""")
     shop.reports("shop.items was replaced", "shop.ids was replaced")
 
 
@@ -208,6 +209,41 @@ def an_earlier_offset_keeps_the_copy_of_a_dropped_table(shop):
     return_to(shop, offsets)
     assert len(shop.events("items", "u")) == 2 and not shop.events("items", "t")
     shop.expect("select sum(n) from shop.items", 61)
+
+
+@scenario
+def a_takeover_delivers_all_changes_of_a_table_that_is_gone(shop):
+    shop.use_own_server("--binlog-ignore-db=scratch")
+    take_over(shop, TAKEN_TABLES, "truncate log; insert into log values (9); drop table log",
+              {"skipped.operations": "none"})
+    assert [each["op"] for each in shop.events("log")] == ["t", "c"]
+
+
+@scenario
+def a_takeover_reports_a_rotation_but_no_temporary_name(shop):
+    rotate = """; create procedure rotate() begin drop table if exists archive;
+        rename table items to archive; create table items like archive; end"""
+    take_over(shop, TAKEN_TABLES + rotate, "call rotate(); rename table ids to tmp, tmp to ids")
+    shop.source("create table tmp(id int primary key)")
+    shop.settle()
+    shop.reports("shop.items was replaced")
+    assert "shop.tmp" not in shop.source_problems()
+
+
+@scenario
+def a_second_takeover_delivers_the_changes_of_new_tables(shop):
+    shop.capture = {"format": "debezium"}
+    shop.run()
+    stop_at_offset(shop)
+    shop.source(TAKEN_TABLES)
+    offsets = binlog_end(shop)
+    shop.source("delete from items where id = 1; create table later(n int)")
+    shop.weir.ask("PATCH", "/connectors/shop/offsets", {"offsets": offsets})
+    shop.weir.ask("PUT", "/connectors/shop/resume")
+    shop.reports("shop.log was altered or is new")
+    shop.settle()
+    assert [each["before"]["id"] for each in shop.events("items", "d")] == [1]
+    assert shop.source_problems().count("table shop.") == 1, shop.source_problems()
 
 
 @scenario

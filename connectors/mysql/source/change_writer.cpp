@@ -188,17 +188,28 @@ bool change_writer::precedes_takeover() const {
     return taken_at && author_.precedes(*taken_at);
 }
 
+void change_writer::follow_truncate(const statement& parsed) {
+    auto& task = with_.task;
+    const auto& name = parsed.tables.front();
+    // The table was gone before the source listed them.
+    if (parsed.precedes_takeover && !parsed.may_be_temporary && task.settings.captures(name) &&
+        task.tables.find(name) == nullptr) {
+        ddl_.add_unannounced(task.tables.entry(name), {}, true);
+        with_.binder.forget_all();
+    }
+    auto* table = task.tables.find(name);
+    if (table != nullptr && parsed.may_be_temporary)
+        with_.events.reload(*table, "or a temporary table of that name was truncated");
+    else if (table != nullptr)
+        write_truncate(*table);
+}
+
 result<> change_writer::follow_ddl(statement parsed) {
     parsed.precedes_takeover = precedes_takeover();
     if (auto resolved = ddl_.resolve(parsed); !resolved) return resolved;
     if (parsed.is == verb::rebuild) return ddl_.rebuild(parsed);
     if (parsed.is == verb::truncate) {
-        auto* table =
-            parsed.tables.empty() ? nullptr : with_.task.tables.find(parsed.tables.front());
-        if (table != nullptr && parsed.may_be_temporary)
-            with_.events.reload(*table, "or a temporary table of that name was truncated");
-        else if (table != nullptr)
-            write_truncate(*table);
+        if (!parsed.tables.empty()) follow_truncate(parsed);
         return {};
     }
     // The catalog may have lost the column by now, so describe_table() cannot refuse it.

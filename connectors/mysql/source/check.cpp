@@ -57,6 +57,10 @@ void mysql_source::check(const sdk::settings& given, bool reach, sdk::problems& 
         });
     for (const auto& [option, reason] : settings.signals.warnings)
         into.warn(option, reason);
+    // The host reports the other options without an effect, but not those that are tables.
+    if (given.has("schema.history.internal"))
+        into.warn("schema.history.internal",
+                  "has no effect here: the binlog has each row's columns");
     if (!reach || !is_valid) return;
     const auto named = [&](std::string_view option) {
         return option == "dsn" && !given.has("dsn") ? "database.hostname" : option;

@@ -296,6 +296,7 @@ result<> opening::check_findings() {
     // The findings would not show that the list of tables is incomplete.
     if (auto checked = check_same_grants(*task_.server, task_.grants); !checked) return checked;
     note_grants(found);
+    task_.lacks_grants = std::ranges::any_of(*more, &finding::hides_tables);
     if (!has_no_position) follow_logging(std::ranges::any_of(found, &finding::loses_changes));
     std::string errors;
     if (reads_columns) {
@@ -485,11 +486,14 @@ void opening::survey() {
         if (table.is_present) follow_earlier_start(table);
     }
     const bool is_takeover = !starts_over_ && !stored.has_surveyed;
-    if (!starts_over_ && (is_takeover || stored.server.empty())) stored.taken_at = task_.facts.end;
+    // Another connector may have written the topics up to this offset.
+    const bool is_moved = !starts_over_ && (is_takeover || stored.server.empty());
+    if (is_moved) stored.taken_at = task_.facts.end;
     for (const auto& each : captured_) {
         auto& table = task_.tables.entry(each.name);
         table.rows_estimate = each.rows_estimate;
         follow_server_change(table, each);
+        if (table.is_present && is_moved) events_.note_first_record(table);
         if (table.is_present) continue;
         const bool reads = !is_takeover && settings.snapshot.reads(each.name);
         if (!reads && !is_takeover && table.topic.has_records && !table.is_dropped) {
@@ -499,9 +503,11 @@ void opening::survey() {
         events_.renew(table, !reads         ? read_kind::definition
                              : starts_over_ ? read_kind::initial
                                             : read_kind::repair);
-        if (reads && !starts_over_) table.reads.front().added_at = task_.facts.end;
+        if (reads && !starts_over_ && !is_moved) table.reads.front().added_at = task_.facts.end;
         // Its readers may have got the existing rows in another way.
-        table.topic.has_records |= !reads;
+        table.topic.has_records |= !reads || is_moved;
+        // So that its first definition shows whether the read repeats rows without a key.
+        table.ddl.is_altered = reads && is_moved;
         table.topic.has_changes = false;
         if (is_takeover && !lost_changes_.empty()) events_.reload(table, lost_changes_);
     }

@@ -304,7 +304,7 @@ void ddl_follower::add_unannounced(table_state& table, const table_definition& d
     // A truncate event would empty the copies of a table that can no longer be read.
     if (precedes_takeover && table.is_dropped && table.definition) return events_.resume(table);
     // The former connector has delivered a table that was gone before the source listed them.
-    const bool is_taken_over = precedes_takeover && !task_.may_hide_tables;
+    const bool is_taken_over = precedes_takeover && !task_.lacks_grants;
     const bool reads = !is_taken_over && task_.settings.snapshot.reads(table.name);
     events_.renew(table, reads ? read_kind::repair : read_kind::definition);
     table.topic.has_records |= is_taken_over;
@@ -372,7 +372,7 @@ void ddl_follower::vacate(const table_name& name, std::string_view cause) {
     auto* table = task_.tables.find_known(name);
     if (table == nullptr) return;
     if (table->is_present) return events_.remove(*table, cause);
-    if (table->id != 0) return;
+    if (table->id != 0 || table->topic.has_any_records()) return;
     // It was never captured, so only its rules were stored.
     *table = {.name = name, .is_present = false};
     task_.tables.note_change(*table);
@@ -406,7 +406,8 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
     // All rows of a new table are in the stream.
     if (!table.is_present || !parsed.may_exist) {
         // A takeover has assumed records for each table of the catalog, which is ahead.
-        if (table.is_present && !table.definition && !parsed.may_replace)
+        if (table.is_present && !table.definition && !parsed.may_replace &&
+            !table.ddl.may_be_renamed)
             table.topic.has_records = false;
         events_.renew(table, read_kind::definition);
         table.topic.has_skipped_rows = table.masks.is_unread = false;

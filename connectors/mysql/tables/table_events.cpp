@@ -76,7 +76,7 @@ void table_events::follow_earlier_ddl(table_state& table, const ddl_marks& ddl) 
     else if (std::ranges::any_of(columns, has_returned))
         repair(table, row_effect::changes_values, "has a new column with the name of a former one");
     else if (is_read_again && table.definition->key.empty())
-        repair(table, row_effect::changes_values, "was altered");
+        repair(table, row_effect::changes_values, "was altered or is new");
 }
 
 void table_events::adopt(table_state& table, const table_definition& definition,

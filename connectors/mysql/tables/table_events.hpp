@@ -35,6 +35,7 @@ class table_events {
                 check_key(table, index, after[index].data);
         }
     }
+    void note_first_record(table_state& table);
     // The relation of the stored definition, with the table's aliases.
     cdc::relation describe(const table_state& table);
     // The columns of its record key. The table has a definition.
@@ -92,7 +93,6 @@ class table_events {
     void note_left_topic(const table_state& table);
     void follow_left_topic(table_state& table);
     void follow_filter(table_state& table);
-    void note_first_record(table_state& table);
     void check_dates(table_state& table, std::span<const cdc::cell> after);
     void check_key(table_state& table, std::size_t column, std::string_view value);
     bool has_chosen_key(const cdc::relation& table) const;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <ranges>
+#include <set>
 
 #include "connectors/mysql/server/catalog.hpp"
 
@@ -59,7 +60,7 @@ void prepare_renames(task_state& task, const statement& parsed) {
         // The name was free, so the records that the takeover has assumed do not exist.
         auto* listed = task.tables.find(name);
         if (listed != nullptr && !listed->definition && !parsed.may_be_temporary &&
-            std::ranges::count(former_names, name) == 0)
+            !listed->ddl.may_be_renamed && std::ranges::count(former_names, name) == 0)
             listed->topic.has_records = false;
     }
 }
@@ -67,7 +68,11 @@ void prepare_renames(task_state& task, const statement& parsed) {
 void note_vacated_names(task_state& task, table_events& events, const statement& parsed) {
     if (!parsed.precedes_takeover) return;
     auto names = parsed.is == verb::drop ? parsed.tables : std::vector<table_name>();
-    std::ranges::copy(std::views::keys(parsed.renames), std::back_inserter(names));
+    std::set<table_name> given;  // such a name has had no records before the statement
+    for (const auto& [former, name] : parsed.renames) {
+        if (!given.contains(former)) names.push_back(former);
+        given.insert(name);
+    }
     for (const auto& name : names) {
         if (!task.settings.captures(name)) continue;
         auto& table = task.tables.entry(name);
