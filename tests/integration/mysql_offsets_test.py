@@ -3,7 +3,7 @@ Method: stop the source, alter its offset over REST, and resume it."""
 import json
 import urllib.error
 
-from mysql_pipeline import ITEMS, binlog_end, main, only_on, return_to, take_over
+from mysql_pipeline import ITEMS, binlog_end, main, only_on, resume_at, return_to, take_over
 from sync_pair import EVOLVING, scenario
 
 
@@ -238,12 +238,40 @@ def a_second_takeover_delivers_the_changes_of_new_tables(shop):
     shop.source(TAKEN_TABLES)
     offsets = binlog_end(shop)
     shop.source("delete from items where id = 1; create table later(n int)")
-    shop.weir.ask("PATCH", "/connectors/shop/offsets", {"offsets": offsets})
-    shop.weir.ask("PUT", "/connectors/shop/resume")
+    resume_at(shop, offsets)
     shop.reports("shop.log was altered or is new")
     shop.settle()
     assert [each["before"]["id"] for each in shop.events("items", "d")] == [1]
     assert shop.source_problems().count("table shop.") == 1, shop.source_problems()
+
+
+@scenario
+def a_later_offset_forgets_a_default_that_it_has_skipped(shop):
+    shop.source("create table t(id int primary key, state varchar(9) default 'new')")
+    shop.capture = {"format": "debezium", "value.converter.replace.null.with.default": True}
+    shop.run()
+    shop.source("insert into t values (1, null)")
+    stop_at_offset(shop)
+    shop.source("alter table t alter state drop default")
+    resume_at(shop, binlog_end(shop))
+    shop.source("insert into t values (2, null)")
+    shop.settle()
+    states = {each["after"]["id"]: each["after"]["state"] for each in shop.events("t", "c")}
+    assert states[2] is None, states
+
+
+@scenario
+def a_new_offset_keeps_the_first_load_of_an_added_table(shop):
+    shop.source("create table items(id int primary key)")
+    shop.target("""create schema shop; create table shop.items(id int primary key);
+        insert into shop.items values (5)""")
+    shop.capture = {"tables": ["marks"]}
+    shop.start_copy(**{"schema.evolution": "mirror"})
+    stop_at_offset(shop)
+    shop.capture = {"tables": ["marks", "items"]}
+    shop.restart()
+    resume_at(shop, binlog_end(shop))
+    shop.equal("items")
 
 
 @scenario

@@ -47,13 +47,17 @@ def take_over(shop, tables, backlog, options=None):
     shop.settle()
 
 
+def resume_at(shop, offsets):
+    shop.weir.ask("PATCH", "/connectors/shop/offsets", {"offsets": offsets})
+    shop.weir.ask("PUT", "/connectors/shop/resume")
+
+
 def return_to(shop, offsets):
     """Moves the running source to earlier offsets, and waits until it has caught up."""
     shop.settle()
     shop.weir.ask("PUT", "/connectors/shop/stop")
     shop.until(lambda: shop.weir.state("shop") == "STOPPED", "the source stops")
-    shop.weir.ask("PATCH", "/connectors/shop/offsets", {"offsets": offsets})
-    shop.weir.ask("PUT", "/connectors/shop/resume")
+    resume_at(shop, offsets)
     shop.settle()
 
 

@@ -398,9 +398,7 @@ result<> opening::pass_gap(gap_extent extent, const std::string& reason) {
     // The missing changes may include DDL.
     has_skipped_binlog_ = true;
     for (auto& [name, table] : task_.tables.all()) {
-        table.note_unknown_change();
-        table.ddl.may_be_unlogged = true;
-        table.relation.reset();
+        table.note_unlogged_change();
         task_.tables.note_change(table);
     }
     return {};
@@ -465,6 +463,36 @@ void opening::follow_server_change(table_state& table, const catalog_table& list
         stale.push_back(table.name);
 }
 
+// The source may have skipped DDL, and another connector may have delivered rows meanwhile.
+void opening::follow_moved_offset(table_state& table) {
+    const bool awaits_read = std::ranges::any_of(table.reads, &pending_read::is_required);
+    if (!awaits_read && task_.settings.events.format != cdc::event_format::exact)
+        events_.note_first_record(table);
+    if (!table.definition) return;
+    table.note_unlogged_change();
+    task_.tables.add_read(table, {read_kind::definition});
+}
+
+// For a listed table that the source has not captured so far.
+void opening::add_table(table_state& table, bool is_moved) {
+    const auto& settings = task_.settings;
+    const bool is_takeover = is_moved && !task_.stored.has_surveyed;
+    const bool reads = !is_takeover && settings.snapshot.reads(table.name);
+    if (!reads && !is_takeover && table.topic.has_records && !table.is_dropped)
+        return events_.resume_unread(table);
+    events_.renew(table, !reads         ? read_kind::definition
+                         : starts_over_ ? read_kind::initial
+                                        : read_kind::repair);
+    if (reads && !starts_over_) table.reads.front().added_at = task_.facts.end;
+    // Its readers may have got the existing rows in another way.
+    table.topic.has_records |= !reads;
+    // Its first definition will show whether the read repeats another connector's keyless rows.
+    if (reads && is_moved && settings.events.format != cdc::event_format::exact)
+        table.topic.has_records = table.ddl.is_altered = true;
+    table.topic.has_changes = false;
+    if (is_takeover && !lost_changes_.empty()) events_.reload(table, lost_changes_);
+}
+
 void opening::survey() {
     if (!task_.writer)
         task_.writer = make_writer(task_.settings, task_.facts.is_mariadb, task_.stored.key_salt,
@@ -473,6 +501,7 @@ void opening::survey() {
     const auto& settings = task_.settings;
     task_.origin = {.file = stored.reached->file, .offset = stored.reached->offset};
     const bool is_gap = std::exchange(has_skipped_binlog_, false);
+    const bool is_moved = !starts_over_ && (!stored.has_surveyed || stored.server.empty());
     if (is_gap || !stored.has_surveyed || stored.server.empty())
         guard_missed_renames(task_, captured_, is_gap);
     for (auto& [name, table] : task_.tables.all()) {
@@ -483,33 +512,15 @@ void opening::survey() {
             events_.remove(table, "");
         if (is_gap && table.is_present) task_.tables.add_read(table, {read_kind::definition});
         if (is_gap || has_other_server_ || stored.server.empty()) follow_jump(table);
+        if (is_moved && table.is_present) follow_moved_offset(table);
         if (table.is_present) follow_earlier_start(table);
     }
-    const bool is_takeover = !starts_over_ && !stored.has_surveyed;
-    // Another connector may have written the topics up to this offset.
-    const bool is_moved = !starts_over_ && (is_takeover || stored.server.empty());
     if (is_moved) stored.taken_at = task_.facts.end;
     for (const auto& each : captured_) {
         auto& table = task_.tables.entry(each.name);
         table.rows_estimate = each.rows_estimate;
         follow_server_change(table, each);
-        if (table.is_present && is_moved) events_.note_first_record(table);
-        if (table.is_present) continue;
-        const bool reads = !is_takeover && settings.snapshot.reads(each.name);
-        if (!reads && !is_takeover && table.topic.has_records && !table.is_dropped) {
-            events_.resume_unread(table);
-            continue;
-        }
-        events_.renew(table, !reads         ? read_kind::definition
-                             : starts_over_ ? read_kind::initial
-                                            : read_kind::repair);
-        if (reads && !starts_over_ && !is_moved) table.reads.front().added_at = task_.facts.end;
-        // Its readers may have got the existing rows in another way.
-        table.topic.has_records |= !reads || is_moved;
-        // So that its first definition shows whether the read repeats rows without a key.
-        table.ddl.is_altered = reads && is_moved;
-        table.topic.has_changes = false;
-        if (is_takeover && !lost_changes_.empty()) events_.reload(table, lost_changes_);
+        if (!table.is_present) add_table(table, is_moved);
     }
     for (const auto& each : captured_)
         events_.follow_key_problem(task_.tables.entry(each.name));

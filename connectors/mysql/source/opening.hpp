@@ -37,6 +37,8 @@ class opening {
     result<> pass_gap(gap_extent extent, const std::string& reason);
     void follow_earlier_start(table_state& table);
     void follow_jump(table_state& table);
+    void follow_moved_offset(table_state& table);
+    void add_table(table_state& table, bool is_moved);
     void follow_server_change(table_state& table, const catalog_table& listed);
 
     task_state& task_;

@@ -41,7 +41,7 @@ table_name split_expression(const std::string& text) {
     return {text.substr(0, text.find('.')) + ".*", "*"};
 }
 
-// Expands the first group of a database's part, as in shop_(eu|us).
+// Expands the first group of a part, as in shop_(eu|us).
 std::vector<std::string> expand_group(const std::string& part) {
     const auto open = part.find('(');
     const auto close = part.find(')', open);
@@ -64,7 +64,8 @@ std::vector<table_name> alternative_parts(const connect::cdc::table_filter::entr
         const auto parts = entry.of_schema ? table_name{each, "*"} : split_expression(each);
         for (auto& database : expand_group(parts.database)) {
             if (const auto at = database.find(".*"); at != database.npos) database.erase(at, 1);
-            out.push_back({std::move(database), parts.table});
+            for (auto& table : expand_group(parts.table))
+                out.push_back({database, std::move(table)});
         }
     }
     return out;

@@ -56,7 +56,7 @@ void table_events::follow_change(table_state& table, const table_definition& nex
         return note_difference(
             table, "keeps changing its columns without a statement in the binlog", false);
     repair(table, std::max(change.effect, row_effect::changes_values),
-           "was altered by a statement that the binlog lacks");
+           "was altered by a statement that the binlog lacks or the source has skipped");
 }
 
 // After a takeover, the topic has records of a definition that the source has never seen.

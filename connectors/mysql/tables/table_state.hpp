@@ -175,6 +175,12 @@ struct table_state {
         constraints.reset();
         shadow.safe_name.clear();
     }
+    // The source has skipped a part of the binlog.
+    void note_unlogged_change() {
+        note_unknown_change();
+        ddl.may_be_unlogged = true;
+        relation.reset();
+    }
     bool awaits_first_load() const {
         return !reads.empty() && reads.front().after.empty() &&
                (reads.front().kind == read_kind::initial || reads.front().added_at);

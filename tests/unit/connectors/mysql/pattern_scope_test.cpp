@@ -40,7 +40,7 @@ TEST(mysql_pattern_scope, an_expression_for_tables_is_split_at_the_dot_between_t
     EXPECT_EQ(scope_of("orders", expression), "orders.X");
     EXPECT_EQ(scope_of("shop\\.orders", expression), "shop.orders");
     EXPECT_EQ(scope_of("shop..*", expression), "shop.X");
-    EXPECT_EQ(scope_of("shop\\.(a|b)", expression), "shop.X");
+    EXPECT_EQ(scope_of("shop\\.(a|b)", expression), "shop.a shop.b");
     EXPECT_EQ(scope_of("tenant_.*\\..*", expression), "tenant_X.X tenant_.X");
     EXPECT_EQ(scope_of("tenant_.*.orders", expression), "tenant_X.orders tenant_.orders");
     EXPECT_EQ(scope_of("shop.*", expression), "shopX.X shop.X");
