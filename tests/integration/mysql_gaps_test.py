@@ -9,7 +9,7 @@ import time
 from mysql_pipeline import ITEMS, main, mysql_only, only_on
 from mysql_server import execute
 from node import wait_for
-from sync_pair import SECONDS, full_scenario, scenario
+from sync_pair import EVOLVING, SECONDS, full_scenario, scenario
 
 
 @scenario
@@ -273,6 +273,21 @@ def a_restart_empties_the_copy_of_a_memory_table(shop):
     shop.expect("select id from shop.hot", 3)
     shop.equal("fresh")
     shop.apply("hot", "insert into hot values (4)")
+
+
+@scenario
+def a_table_from_within_a_gap_is_read_whatever_the_mode(shop):
+    server = shop.use_own_server()
+    shop.capture = {"snapshot.mode": "no_data", "on_gap": "resnapshot"}
+    shop.more = shop.sink("copy", EVOLVING)
+    shop.run()
+    shop.until(lambda: "streaming from" in shop.weir.log(), "the source has a position")
+    shop.settle()
+    shop.weir.stop()
+    shop.source(ITEMS)
+    server.purge_binlogs()
+    shop.run()
+    shop.equal("items")
 
 
 @scenario

@@ -201,11 +201,20 @@ def a_takeover_reports_new_values_in_a_generated_key(shop):
 
 
 @scenario
+@only_on("8.0", "8.4", "9")
+def a_takeover_reports_a_rebuilt_generated_key(shop):
+    take_over(shop, """create table t(id int, ts timestamp, d date as (date(ts)) stored,
+        primary key(id, d))""", "optimize table t")
+    shop.reports("shop.t was rebuilt", "keeps the earlier rows")
+
+
+@scenario
 def an_earlier_offset_keeps_the_copy_of_a_dropped_table(shop):
     shop.source(ITEMS)
     shop.start_copy("items")
     offsets = binlog_end(shop)
-    shop.source("update items set n = 11 where id = 1; drop table items")
+    shop.source("""create table if not exists items(id int primary key, n int, s varchar(20));
+        update items set n = 11 where id = 1; drop table items""")
     return_to(shop, offsets)
     assert len(shop.events("items", "u")) == 2 and not shop.events("items", "t")
     shop.expect("select sum(n) from shop.items", 61)
@@ -217,6 +226,15 @@ def a_takeover_delivers_all_changes_of_a_table_that_is_gone(shop):
     take_over(shop, TAKEN_TABLES, "truncate log; insert into log values (9); drop table log",
               {"skipped.operations": "none"})
     assert [each["op"] for each in shop.events("log")] == ["t", "c"]
+
+
+@scenario
+def a_takeover_with_limited_grants_delivers_a_table_that_is_gone(shop):
+    shop.use_own_server()
+    shop.source("revoke select on *.* from weir; grant select on shop.* to weir")
+    take_over(shop, TAKEN_TABLES, "insert into log values (9); drop table log",
+              {"table.include.list": "shop.*", "on_difference": "accept"})
+    assert [each["after"]["n"] for each in shop.events("log")] == [9]
 
 
 @scenario

@@ -188,13 +188,15 @@ bool change_writer::precedes_takeover() const {
     return taken_at && author_.precedes(*taken_at);
 }
 
-void change_writer::follow_truncate(const statement& parsed) {
+result<> change_writer::follow_truncate(const statement& parsed) {
+    if (parsed.tables.empty()) return {};
     auto& task = with_.task;
     const auto& name = parsed.tables.front();
     // The table was gone before the source listed them.
     if (parsed.precedes_takeover && !parsed.may_be_temporary && task.settings.captures(name) &&
         task.tables.find(name) == nullptr) {
-        ddl_.add_unannounced(task.tables.entry(name), {}, true);
+        auto added = ddl_.add_unannounced(task.tables.entry(name), {}, true);
+        if (!added) return added;
         with_.binder.forget_all();
     }
     auto* table = task.tables.find(name);
@@ -202,16 +204,14 @@ void change_writer::follow_truncate(const statement& parsed) {
         with_.events.reload(*table, "or a temporary table of that name was truncated");
     else if (table != nullptr)
         write_truncate(*table);
+    return {};
 }
 
 result<> change_writer::follow_ddl(statement parsed) {
     parsed.precedes_takeover = precedes_takeover();
     if (auto resolved = ddl_.resolve(parsed); !resolved) return resolved;
     if (parsed.is == verb::rebuild) return ddl_.rebuild(parsed);
-    if (parsed.is == verb::truncate) {
-        if (!parsed.tables.empty()) follow_truncate(parsed);
-        return {};
-    }
+    if (parsed.is == verb::truncate) return follow_truncate(parsed);
     // The catalog may have lost the column by now, so describe_table() cannot refuse it.
     if (parsed.has_hash_name && with_.task.facts.is_mariadb)
         with_.task.note_doubt("a statement for table " + parsed.tables.front().text() +
@@ -316,7 +316,8 @@ result<> change_writer::adopt(bound_table& table) {
                base::equals_ignoring_case(each.tables.front().text(), table.name.text());
     };
     if (!table.state->is_present) {
-        ddl_.add_unannounced(*table.state, definition, precedes_takeover());
+        auto added = ddl_.add_unannounced(*table.state, definition, precedes_takeover());
+        if (!added) return added;
         if (auto read = with_.cascades.read_tables({table.name}); !read) return read;
         with_.binder.forget_all();
     } else if (std::ranges::any_of(with_.stream.committed()->ddl, creates_it)) {

@@ -40,7 +40,7 @@ class change_writer {
     void repair_all();
     void repair_damaged();
     bool precedes_takeover() const;
-    void follow_truncate(const statement& parsed);
+    result<> follow_truncate(const statement& parsed);
     result<> follow_ddl(statement parsed);
     result<> check_keys(const statement& parsed);
     void write_truncate(table_state& table);

@@ -296,7 +296,6 @@ result<> opening::check_findings() {
     // The findings would not show that the list of tables is incomplete.
     if (auto checked = check_same_grants(*task_.server, task_.grants); !checked) return checked;
     note_grants(found);
-    task_.lacks_grants = std::ranges::any_of(*more, &finding::hides_tables);
     if (!has_no_position) follow_logging(std::ranges::any_of(found, &finding::loses_changes));
     std::string errors;
     if (reads_columns) {
@@ -307,8 +306,10 @@ result<> opening::check_findings() {
     const bool is_takeover = !has_no_position && !starts_over_ && !task_.stored.has_surveyed;
     if (const auto hidden = std::ranges::find_if(*more, &finding::hides_tables);
         hidden != more->end() && is_takeover && !task_.settings.accepts_differences)
-        errors = hidden->text + " If the former connector has not captured such tables either, " +
-                 "set on_difference = \"accept\" for one start";
+        errors = hidden->text +
+                 " Or narrow the pattern to the tables that the former connector has captured; "
+                 "shop\\..* matches one database, but shop.* several. To start anyway, set "
+                 "on_difference = \"accept\", which hides the tables' problems until you remove it";
     for (const auto& each : found) {
         if (each.unused_rule && has_matched(task_.tables, *each.unused_rule)) continue;
         if (each.unused_rule) task_.rule_problems.emplace(each.text, *each.unused_rule);
@@ -465,6 +466,11 @@ void opening::follow_server_change(table_state& table, const catalog_table& list
 
 // The source may have skipped DDL, and another connector may have delivered rows meanwhile.
 void opening::follow_moved_offset(table_state& table) {
+    if (!table.is_present) {
+        table.may_repeat_drop = table.is_dropped && table.definition;
+        if (table.may_repeat_drop) task_.tables.note_change(table);
+        return;
+    }
     const bool awaits_read = std::ranges::any_of(table.reads, &pending_read::is_required);
     if (!awaits_read && task_.settings.events.format != cdc::event_format::exact)
         events_.note_first_record(table);
@@ -478,7 +484,9 @@ void opening::add_table(table_state& table, bool is_moved) {
     const auto& settings = task_.settings;
     const bool is_takeover = is_moved && !task_.stored.has_surveyed;
     const bool reads = !is_takeover && settings.snapshot.reads(table.name);
-    if (!reads && !is_takeover && table.topic.has_records && !table.is_dropped)
+    // After a gap, even a table that gets no snapshot may have rows that the stream has missed.
+    const bool reloads = !reads && !lost_changes_.empty();
+    if (!reads && !reloads && !is_takeover && table.topic.has_records && !table.is_dropped)
         return events_.resume_unread(table);
     events_.renew(table, !reads         ? read_kind::definition
                          : starts_over_ ? read_kind::initial
@@ -490,7 +498,7 @@ void opening::add_table(table_state& table, bool is_moved) {
     if (reads && is_moved && settings.events.format != cdc::event_format::exact)
         table.topic.has_records = table.ddl.is_altered = true;
     table.topic.has_changes = false;
-    if (is_takeover && !lost_changes_.empty()) events_.reload(table, lost_changes_);
+    if (reloads) events_.reload(table, lost_changes_);
 }
 
 void opening::survey() {
@@ -512,7 +520,7 @@ void opening::survey() {
             events_.remove(table, "");
         if (is_gap && table.is_present) task_.tables.add_read(table, {read_kind::definition});
         if (is_gap || has_other_server_ || stored.server.empty()) follow_jump(table);
-        if (is_moved && table.is_present) follow_moved_offset(table);
+        if (is_moved) follow_moved_offset(table);
         if (table.is_present) follow_earlier_start(table);
     }
     if (is_moved) stored.taken_at = task_.facts.end;

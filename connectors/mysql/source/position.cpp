@@ -342,6 +342,7 @@ bool read_table(const tree& partition, const tree& json, table_state& into) {
     into = {.name = name_in(partition),
             .is_present = json["present"].is_true(),
             .is_dropped = json["dropped"].is_true(),
+            .may_repeat_drop = json["may_repeat_drop"].is_true(),
             .id = number_of<std::uint32_t>(json["id"]),
             .constraints = constraints_in(json["constraints"]),
             .ddl = {.is_altered = json["altered"].is_true(),
@@ -481,6 +482,7 @@ std::string offset_of(const table_state& table) {
                              {"extra_rows", table.topic.has_extra_rows}});
     if (table.definition) out.set("definition", json_of(*table.definition, table.hidden_defaults));
     if (table.masks != mask_marks()) out.set("masks", json_of(table.masks));
+    if (table.may_repeat_drop) out.set("may_repeat_drop", true);
     add_topic_flags(table.topic, out);
     if (const auto& end = table.ignored_repair_end; end.file != 0)
         out.set("ignored_repair", json_of(end));

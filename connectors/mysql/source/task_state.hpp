@@ -45,7 +45,6 @@ struct task_state {
     std::string grant_problem = {};           // the user may read no table of a pattern
     std::vector<std::string> grants = {};     // before `listed_tables` was read
     std::set<table_name> listed_tables = {};  // the captured ones, when connecting
-    bool lacks_grants = false;                // they do not cover the option `tables`
     bool may_hide_tables = false;             // by the grants, or by a filter of the binlog
 
     event_origin origin = {};

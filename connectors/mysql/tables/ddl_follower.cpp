@@ -89,6 +89,16 @@ void note_reused_names(task_state& task, const table_state& table, const stateme
         note_reused_name(task, table, name, shown_of(task.settings.events.columns, table, former));
 }
 
+// Whether the source's list of tables would have shown a table of this name.
+result<bool> was_visible(const task_state& task, const table_name& name) {
+    if (!task.may_hide_tables) return true;
+    auto is_granted = may_read(*task.server, name);
+    if (!is_granted) return is_granted;
+    // After the probe, so that no grant is missed. The next connection lists the table.
+    if (auto checked = check_same_grants(*task.server, task.grants); !checked) return pass(checked);
+    return is_granted;
+}
+
 // The catalog may be ahead of a logged query, so the hidden columns of other tables count too.
 table_definition possible_columns(const task_state& task, const statement& parsed) {
     table_definition out;
@@ -175,15 +185,12 @@ result<> ddl_follower::add_catalog_columns(statement& parsed) const {
 
 // MySQL logs IF NOT EXISTS even for a table that exists, which the grants may have hidden so far.
 result<> ddl_follower::suspect_hidden_rows(statement& parsed) const {
-    if (task_.facts.is_mariadb || !task_.may_hide_tables) return {};
-    if (!parsed.may_exist || parsed.tables.empty()) return {};
+    if (task_.facts.is_mariadb || !parsed.may_exist || parsed.tables.empty()) return {};
     const auto& name = parsed.tables.front();
     if (task_.tables.find(name) != nullptr) return {};
     if (!task_.settings.captures(name) || !task_.settings.snapshot.reads(name)) return {};
-    const auto sees_all = may_read(*task_.server, {name.database, probe_name});
+    const auto sees_all = was_visible(task_, {name.database, probe_name});
     if (!sees_all) return pass(sees_all);
-    // After the probe, so that no grant is missed. The next connection lists the table.
-    if (auto checked = check_same_grants(*task_.server, task_.grants); !checked) return checked;
     if (!*sees_all) parsed.effect = std::max(parsed.effect, row_effect::changes_values);
     return {};
 }
@@ -270,7 +277,9 @@ result<> ddl_follower::rebuild(const statement& parsed) {
         const auto effect =
             effect_on_generated_columns(*task_.server, *table, key_of(*table), parsed);
         if (!effect) return pass(effect);
-        if (*effect != row_effect::none) events_.repair(*table, *effect, "was rebuilt");
+        const bool may_be_key = !table->definition && task_.stored.taken_at;
+        if (*effect != row_effect::none)
+            events_.repair(*table, may_be_key ? row_effect::replaces_rows : *effect, "was rebuilt");
         if (parsed.effect == row_effect::none) continue;
         // InnoDB ignores REPAIR TABLE.
         const auto now = describe_table(*task_.server, name);
@@ -299,15 +308,19 @@ void ddl_follower::keep_rules(const table_state& former, const table_name& name)
     task_.tables.note_change(table);
 }
 
-void ddl_follower::add_unannounced(table_state& table, const table_definition& definition,
-                                   bool precedes_takeover) {
+result<> ddl_follower::add_unannounced(table_state& table, const table_definition& definition,
+                                       bool precedes_takeover) {
     // A truncate event would empty the copies of a table that can no longer be read.
-    if (precedes_takeover && table.is_dropped && table.definition) return events_.resume(table);
+    if (precedes_takeover && table.is_dropped && table.definition) {
+        events_.resume(table);
+        return {};
+    }
     // The former connector has delivered a table that was gone before the source listed them.
-    const bool is_taken_over = precedes_takeover && !task_.lacks_grants;
-    const bool reads = !is_taken_over && task_.settings.snapshot.reads(table.name);
+    const auto is_taken_over = precedes_takeover ? was_visible(task_, table.name) : false;
+    if (!is_taken_over) return pass(is_taken_over);
+    const bool reads = !*is_taken_over && task_.settings.snapshot.reads(table.name);
     events_.renew(table, reads ? read_kind::repair : read_kind::definition);
-    table.topic.has_records |= is_taken_over;
+    table.topic.has_records |= *is_taken_over;
     // A rename that the source has missed must not reveal a column.
     for (const auto& [name, former] : task_.tables.all()) {
         if (name == table.name || !former.is_present || former.rules.hidden_columns.empty() ||
@@ -318,6 +331,7 @@ void ddl_follower::add_unannounced(table_state& table, const table_definition& d
                          " has appeared without a statement and may have the rows of " +
                          name.text() + ", so it gets the column rules of that table");
     }
+    return {};
 }
 
 // The binlog omits the query, so only the columns' names show what it may have copied.
@@ -372,6 +386,7 @@ void ddl_follower::vacate(const table_name& name, std::string_view cause) {
     auto* table = task_.tables.find_known(name);
     if (table == nullptr) return;
     if (table->is_present) return events_.remove(*table, cause);
+    if (std::exchange(table->may_repeat_drop, false)) task_.tables.note_change(*table);
     if (table->id != 0 || table->topic.has_any_records()) return;
     // It was never captured, so only its rules were stored.
     *table = {.name = name, .is_present = false};
@@ -403,6 +418,8 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
         return;
     }
     auto& table = task_.tables.entry(name);
+    if (table.may_repeat_drop && parsed.may_exist && parsed.precedes_takeover)
+        events_.resume(table);
     // All rows of a new table are in the stream.
     if (!table.is_present || !parsed.may_exist) {
         // A takeover has assumed records for each table of the catalog, which is ahead.

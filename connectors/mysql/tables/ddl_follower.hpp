@@ -1,5 +1,5 @@
-// ddl_follower: applies a statement of the binlog to the tables' states. Only resolve() and
-// rebuild() ask the server.
+// ddl_follower: applies a statement of the binlog to the tables' states. Only resolve(),
+// rebuild() and add_unannounced() ask the server.
 #pragma once
 
 #include "connectors/mysql/tables/table_events.hpp"
@@ -17,8 +17,8 @@ class ddl_follower {
     void apply(const statement& parsed);
     result<> rebuild(const statement& parsed);
     // For a table that has rows in the stream but no CREATE, as if the catalog hides it.
-    void add_unannounced(table_state& table, const table_definition& definition,
-                         bool precedes_takeover);
+    result<> add_unannounced(table_state& table, const table_definition& definition,
+                             bool precedes_takeover);
     // For the first rows of CREATE TABLE ... SELECT.
     void hide_copied_columns(table_state& table, const table_definition& definition);
 

@@ -386,6 +386,7 @@ void table_events::renew(table_state& table, read_kind read) {
 
 void table_events::resume(table_state& table) {
     table.is_present = true;
+    table.may_repeat_drop = false;
     table.note_unknown_change();
     task_.tables.add_read(table, {read_kind::definition});
 }

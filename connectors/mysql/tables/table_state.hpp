@@ -124,9 +124,10 @@ struct shadow_state {
 
 struct table_state {
     table_name name;
-    bool is_present = true;   // otherwise it is gone, or no longer captured
-    bool is_dropped = false;  // or renamed, by a statement in the stream
-    std::uint32_t id = 0;     // another one when the table is replaced
+    bool is_present = true;        // otherwise it is gone, or no longer captured
+    bool is_dropped = false;       // or renamed, by a statement in the stream
+    bool may_repeat_drop = false;  // the offset has moved since, perhaps to before that statement
+    std::uint32_t id = 0;          // another one when the table is replaced
     std::optional<table_definition> definition = {};
     // From the last read. Nothing after DDL, until the next read.
     std::optional<constrained_columns> constraints = {};
