@@ -218,6 +218,27 @@ def an_earlier_offset_keeps_the_copy_of_a_dropped_table(shop):
     return_to(shop, offsets)
     assert len(shop.events("items", "u")) == 2 and not shop.events("items", "t")
     shop.expect("select sum(n) from shop.items", 61)
+    shop.reports("shop.items, which was dropped")
+
+
+@scenario
+def a_mask_follows_into_a_table_that_is_gone_after_a_new_offset(shop):
+    shop.source(ITEMS)
+    shop.capture = {"columns.mask": ["shop.items.s"]}
+    shop.start_copy()
+    shop.source("create table reused(id int primary key); insert into reused values (7)")
+    shop.source("drop table reused")
+    stop_at_offset(shop)
+    shop.source("create table staging like items")
+    offsets = binlog_end(shop)
+    shop.source("create table if not exists reused like items; truncate staging")
+    for each in "reused", "staging":
+        shop.source(f"insert into {each} select * from items where id = 1; drop table {each}")
+    resume_at(shop, offsets)
+    shop.settle()
+    for each in "reused", "staging":
+        row = shop.events(each, "c")[-1]["after"]
+        assert str(row["id"]) == "1" and row["s"] != "a", (each, row)
 
 
 @scenario

@@ -195,7 +195,7 @@ result<> change_writer::follow_truncate(const statement& parsed) {
     // The table was gone before the source listed them.
     if (parsed.precedes_takeover && !parsed.may_be_temporary && task.settings.captures(name) &&
         task.tables.find(name) == nullptr) {
-        auto added = ddl_.add_unannounced(task.tables.entry(name), {}, true);
+        auto added = ddl_.add_unannounced(task.tables.entry(name), true);
         if (!added) return added;
         with_.binder.forget_all();
     }
@@ -316,13 +316,14 @@ result<> change_writer::adopt(bound_table& table) {
                base::equals_ignoring_case(each.tables.front().text(), table.name.text());
     };
     if (!table.state->is_present) {
-        auto added = ddl_.add_unannounced(*table.state, definition, precedes_takeover());
+        auto added = ddl_.add_unannounced(*table.state, precedes_takeover());
         if (!added) return added;
         if (auto read = with_.cascades.read_tables({table.name}); !read) return read;
         with_.binder.forget_all();
     } else if (std::ranges::any_of(with_.stream.committed()->ddl, creates_it)) {
         ddl_.hide_copied_columns(*table.state, definition);
     }
+    if (table.state->ddl.is_unannounced) ddl_.guess_unannounced_rules(*table.state, definition);
     with_.events.adopt(*table.state, definition);
     table.relation = table.state->relation;
     return {};

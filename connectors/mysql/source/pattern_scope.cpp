@@ -7,8 +7,11 @@ namespace {
 
 // Splits an expression at each | outside its parentheses, and removes the anchors.
 std::vector<std::string> alternatives_of(std::string_view expression) {
+    if (expression.starts_with("^(") && expression.ends_with(")$"))
+        expression = expression.substr(1, expression.size() - 2);
     if (expression.rfind('(') == 0 && expression.find(')') == expression.size() - 1)
         expression = expression.substr(1, expression.size() - 2);
+    if (expression.starts_with("?:")) expression.remove_prefix(2);
     std::vector<std::string> out(1);
     int depth = 0;
     for (std::size_t at = 0; at < expression.size(); ++at) {

@@ -347,6 +347,7 @@ bool read_table(const tree& partition, const tree& json, table_state& into) {
             .constraints = constraints_in(json["constraints"]),
             .ddl = {.is_altered = json["altered"].is_true(),
                     .is_created = json["created"].is_true(),
+                    .is_unannounced = json["unannounced"].is_true(),
                     .is_key_modified = json["key_modified"].is_true(),
                     .may_be_renamed = json["may_be_renamed"].is_true(),
                     .may_be_unlogged = json["may_be_unlogged"].is_true(),
@@ -483,6 +484,7 @@ std::string offset_of(const table_state& table) {
     if (table.definition) out.set("definition", json_of(*table.definition, table.hidden_defaults));
     if (table.masks != mask_marks()) out.set("masks", json_of(table.masks));
     if (table.may_repeat_drop) out.set("may_repeat_drop", true);
+    if (table.ddl.is_unannounced) out.set("unannounced", true);
     add_topic_flags(table.topic, out);
     if (const auto& end = table.ignored_repair_end; end.file != 0)
         out.set("ignored_repair", json_of(end));

@@ -308,19 +308,29 @@ void ddl_follower::keep_rules(const table_state& former, const table_name& name)
     task_.tables.note_change(table);
 }
 
-result<> ddl_follower::add_unannounced(table_state& table, const table_definition& definition,
-                                       bool precedes_takeover) {
-    // A truncate event would empty the copies of a table that can no longer be read.
+result<> ddl_follower::add_unannounced(table_state& table, bool precedes_takeover) {
     if (precedes_takeover && table.is_dropped && table.definition) {
-        events_.resume(table);
-        return {};
+        resume_dropped(table);
+    } else {
+        // The former connector has delivered a table that was gone before the source listed them.
+        const auto is_taken_over = precedes_takeover ? was_visible(task_, table.name) : false;
+        if (!is_taken_over) return pass(is_taken_over);
+        const bool reads = !*is_taken_over && task_.settings.snapshot.reads(table.name);
+        events_.renew(table, reads ? read_kind::repair : read_kind::definition);
+        table.topic.has_records |= *is_taken_over;
     }
-    // The former connector has delivered a table that was gone before the source listed them.
-    const auto is_taken_over = precedes_takeover ? was_visible(task_, table.name) : false;
-    if (!is_taken_over) return pass(is_taken_over);
-    const bool reads = !*is_taken_over && task_.settings.snapshot.reads(table.name);
-    events_.renew(table, reads ? read_kind::repair : read_kind::definition);
-    table.topic.has_records |= *is_taken_over;
+    table.ddl.is_unannounced = true;
+    return {};
+}
+
+// A truncate event would empty the copies of a table that can no longer be read.
+void ddl_follower::resume_dropped(table_state& table) {
+    events_.resume(table);
+    task_.note_doubt("the new offset is followed by changes of table " + table.name.text() +
+                     ", which was dropped, so its copies may differ from its last rows");
+}
+
+void ddl_follower::guess_unannounced_rules(table_state& table, const table_definition& definition) {
     // A rename that the source has missed must not reveal a column.
     for (const auto& [name, former] : task_.tables.all()) {
         if (name == table.name || !former.is_present || former.rules.hidden_columns.empty() ||
@@ -331,7 +341,6 @@ result<> ddl_follower::add_unannounced(table_state& table, const table_definitio
                          " has appeared without a statement and may have the rows of " +
                          name.text() + ", so it gets the column rules of that table");
     }
-    return {};
 }
 
 // The binlog omits the query, so only the columns' names show what it may have copied.
@@ -418,8 +427,10 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
         return;
     }
     auto& table = task_.tables.entry(name);
-    if (table.may_repeat_drop && parsed.may_exist && parsed.precedes_takeover)
-        events_.resume(table);
+    // MariaDB logs IF NOT EXISTS only if it creates the table.
+    if (table.may_repeat_drop && parsed.may_exist && parsed.precedes_takeover &&
+        !task_.facts.is_mariadb)
+        resume_dropped(table);
     // All rows of a new table are in the stream.
     if (!table.is_present || !parsed.may_exist) {
         // A takeover has assumed records for each table of the catalog, which is ahead.
@@ -436,7 +447,8 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
         if (model == nullptr) note_kept_rules(table);
         table.rules.hidden_columns.clear();
         if (model != nullptr) keep_rules(*model, name);
-    } else if (model != nullptr && model != &table && !table.definition &&
+    } else if (model != nullptr && model != &table &&
+               (!table.definition || parsed.precedes_takeover) &&
                task_.settings.has_column_rules()) {
         // The catalog is ahead of the stream, so this statement may have created the table.
         inherit_names(*model, table);

@@ -17,8 +17,9 @@ class ddl_follower {
     void apply(const statement& parsed);
     result<> rebuild(const statement& parsed);
     // For a table that has rows in the stream but no CREATE, as if the catalog hides it.
-    result<> add_unannounced(table_state& table, const table_definition& definition,
-                             bool precedes_takeover);
+    result<> add_unannounced(table_state& table, bool precedes_takeover);
+    // For its first rows.
+    void guess_unannounced_rules(table_state& table, const table_definition& definition);
     // For the first rows of CREATE TABLE ... SELECT.
     void hide_copied_columns(table_state& table, const table_definition& definition);
 
@@ -31,6 +32,7 @@ class ddl_follower {
     result<> complete_effects(statement& parsed) const;
     // The columns of its record key; none without a definition.
     std::vector<std::uint16_t> key_of(const table_state& table) const;
+    void resume_dropped(table_state& table);
     void create(const table_name& name, const statement& parsed);
     void alter(const table_name& name, const statement& parsed);
     void rename(const statement& parsed);

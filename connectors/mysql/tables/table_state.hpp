@@ -39,6 +39,7 @@ struct pending_read {
 struct ddl_marks {
     bool is_altered = false;       // any statement has named it
     bool is_created = false;       // it has begun empty, by a statement in the stream
+    bool is_unannounced = false;   // it has appeared without a CREATE
     bool is_key_modified = false;  // a statement has modified a key column
     bool may_be_renamed = false;   // a RENAME has named it or a temporary table of its name
     bool may_be_unlogged = false;  // after a gap, or a move to another server

@@ -51,6 +51,7 @@ TEST(mysql_pattern_scope, an_expression_for_tables_is_split_at_the_dot_between_t
     EXPECT_EQ(scope_of("shop_(eu|us)[.].*", expression), "shop_eu.X shop_us.X");
     EXPECT_EQ(scope_of("shop(_eu)*\\.orders", expression), "X.orders");
     EXPECT_EQ(scope_of("(shop\\.a|crm\\.b)", expression), "shop.a crm.b");
+    EXPECT_EQ(scope_of("^(?:shop\\.a|crm\\.b)$", expression), "shop.a crm.b");
     EXPECT_EQ(scope_of("my\\-db\\..*", expression), "my-db.X");
 }
 
