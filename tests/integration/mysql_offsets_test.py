@@ -222,6 +222,30 @@ def an_earlier_offset_keeps_the_copy_of_a_dropped_table(shop):
 
 
 @scenario
+def an_earlier_offset_reports_the_rename_of_a_dropped_table(shop):
+    shop.source(ITEMS)
+    shop.start_copy("items")
+    offsets = binlog_end(shop)
+    shop.apply("archive", "rename table items to archive")
+    shop.source("drop table archive")
+    return_to(shop, offsets)
+    shop.reports("shop.archive, which was dropped")
+
+
+@scenario
+def a_create_without_an_effect_passes_no_rule_after_a_new_offset(shop):
+    shop.source(ITEMS + "create table archive like items; insert into archive values (1, 1, 'a')")
+    shop.capture = {"columns.mask": ["shop.items.s"]}
+    shop.start_copy("archive")
+    stop_at_offset(shop)
+    offsets = binlog_end(shop)
+    shop.source("""create table if not exists archive like items;
+        insert into archive values (2, 2, 'b')""")
+    resume_at(shop, offsets)
+    shop.equal("archive")
+
+
+@scenario
 def a_mask_follows_into_a_table_that_is_gone_after_a_new_offset(shop):
     shop.source(ITEMS)
     shop.capture = {"columns.mask": ["shop.items.s"]}
@@ -229,14 +253,15 @@ def a_mask_follows_into_a_table_that_is_gone_after_a_new_offset(shop):
     shop.source("create table reused(id int primary key); insert into reused values (7)")
     shop.source("drop table reused")
     stop_at_offset(shop)
-    shop.source("create table staging like items")
+    shop.source("create table staging like items; create table former like items")
     offsets = binlog_end(shop)
     shop.source("create table if not exists reused like items; truncate staging")
-    for each in "reused", "staging":
+    shop.source("rename table former to renamed")
+    for each in "reused", "staging", "renamed":
         shop.source(f"insert into {each} select * from items where id = 1; drop table {each}")
     resume_at(shop, offsets)
     shop.settle()
-    for each in "reused", "staging":
+    for each in "reused", "staging", "renamed":
         row = shop.events(each, "c")[-1]["after"]
         assert str(row["id"]) == "1" and row["s"] != "a", (each, row)
 

@@ -89,6 +89,11 @@ void note_reused_names(task_state& task, const table_state& table, const stateme
         note_reused_name(task, table, name, shown_of(task.settings.events.columns, table, former));
 }
 
+// Whether the source has seen neither the table's CREATE nor its columns.
+bool has_unknown_origin(const table_state* table) {
+    return table == nullptr || table->id == 0 || table->ddl.is_unannounced;
+}
+
 // Whether the source's list of tables would have shown a table of this name.
 result<bool> was_visible(const task_state& task, const table_name& name) {
     if (!task.may_hide_tables) return true;
@@ -250,6 +255,7 @@ result<> ddl_follower::resolve(statement& parsed) const {
 }
 
 void ddl_follower::apply(const statement& parsed) {
+    report_returns(task_, parsed);
     for (const auto& name : parsed.tables) {
         if (parsed.is == verb::create)
             create(name, parsed);
@@ -310,7 +316,9 @@ void ddl_follower::keep_rules(const table_state& former, const table_name& name)
 
 result<> ddl_follower::add_unannounced(table_state& table, bool precedes_takeover) {
     if (precedes_takeover && table.is_dropped && table.definition) {
-        resume_dropped(table);
+        // A truncate event would empty the copies of a table that can no longer be read.
+        report_return(task_, table);
+        events_.resume(table);
     } else {
         // The former connector has delivered a table that was gone before the source listed them.
         const auto is_taken_over = precedes_takeover ? was_visible(task_, table.name) : false;
@@ -321,13 +329,6 @@ result<> ddl_follower::add_unannounced(table_state& table, bool precedes_takeove
     }
     table.ddl.is_unannounced = true;
     return {};
-}
-
-// A truncate event would empty the copies of a table that can no longer be read.
-void ddl_follower::resume_dropped(table_state& table) {
-    events_.resume(table);
-    task_.note_doubt("the new offset is followed by changes of table " + table.name.text() +
-                     ", which was dropped, so its copies may differ from its last rows");
 }
 
 void ddl_follower::guess_unannounced_rules(table_state& table, const table_definition& definition) {
@@ -428,9 +429,9 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
     }
     auto& table = task_.tables.entry(name);
     // MariaDB logs IF NOT EXISTS only if it creates the table.
-    if (table.may_repeat_drop && parsed.may_exist && parsed.precedes_takeover &&
-        !task_.facts.is_mariadb)
-        resume_dropped(table);
+    const bool resumes = table.may_repeat_drop && parsed.may_exist && parsed.precedes_takeover &&
+                         !task_.facts.is_mariadb;
+    if (resumes) events_.resume(table);
     // All rows of a new table are in the stream.
     if (!table.is_present || !parsed.may_exist) {
         // A takeover has assumed records for each table of the catalog, which is ahead.
@@ -445,10 +446,11 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
         // The server has not restarted since it began this file.
         if (task_.origin.file == task_.facts.end.file) std::erase(task_.stored.stale_tables, name);
         if (model == nullptr) note_kept_rules(table);
+        table.ddl.is_unannounced =
+            parsed.model && parsed.precedes_takeover && has_unknown_origin(model);
         table.rules.hidden_columns.clear();
         if (model != nullptr) keep_rules(*model, name);
-    } else if (model != nullptr && model != &table &&
-               (!table.definition || parsed.precedes_takeover) &&
+    } else if (model != nullptr && model != &table && (!table.definition || resumes) &&
                task_.settings.has_column_rules()) {
         // The catalog is ahead of the stream, so this statement may have created the table.
         inherit_names(*model, table);
@@ -558,8 +560,12 @@ void ddl_follower::rename(const statement& parsed) {
         if (const auto* table = task_.tables.find(name)) events_.kept().check_table_rename(*table);
         vacate(name, is_followed ? "dropped" : "renamed");
     }
-    for (const auto& [name, former] : moved)
+    for (const auto& [name, former] : moved) {
         take_name(name, former);
+        auto* table = task_.tables.find(name);
+        if (table != nullptr && parsed.precedes_takeover && task_.settings.captures(former.name))
+            table->ddl.is_unannounced |= has_unknown_origin(&former);
+    }
 }
 
 // A query may have filled a table outside the capture with hidden values. If the table has only

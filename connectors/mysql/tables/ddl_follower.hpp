@@ -32,7 +32,6 @@ class ddl_follower {
     result<> complete_effects(statement& parsed) const;
     // The columns of its record key; none without a definition.
     std::vector<std::uint16_t> key_of(const table_state& table) const;
-    void resume_dropped(table_state& table);
     void create(const table_name& name, const statement& parsed);
     void alter(const table_name& name, const statement& parsed);
     void rename(const statement& parsed);

@@ -51,6 +51,24 @@ result<> suspect_new_key(task_state& task, table_state& table, statement& parsed
     return {};
 }
 
+void report_return(task_state& task, const table_state& table) {
+    task.note_doubt("the new offset is followed by the creation or by changes of table " +
+                    table.name.text() +
+                    ", which was dropped, so its copies may differ from its last rows");
+}
+
+void report_returns(task_state& task, const statement& parsed) {
+    if (!parsed.precedes_takeover) return;
+    auto names = parsed.is == verb::create ? parsed.tables : std::vector<table_name>();
+    std::ranges::copy(std::views::values(parsed.renames), std::back_inserter(names));
+    for (const auto& name : names) {
+        const auto* table = task.tables.find_known(name);
+        if (table != nullptr && !table->is_present && table->is_dropped && table->definition &&
+            task.settings.captures(name) && !task.listed_tables.contains(name))
+            report_return(task, *table);
+    }
+}
+
 void prepare_renames(task_state& task, const statement& parsed) {
     if (!parsed.precedes_takeover) return;
     const auto former_names = std::views::keys(parsed.renames);
