@@ -227,9 +227,36 @@ def an_earlier_offset_reports_the_rename_of_a_dropped_table(shop):
     shop.start_copy("items")
     offsets = binlog_end(shop)
     shop.apply("archive", "rename table items to archive")
+    stop_at_offset(shop)
     shop.source("drop table archive")
-    return_to(shop, offsets)
+    resume_at(shop, offsets)
     shop.reports("shop.archive, which was dropped")
+
+
+@scenario
+def a_new_offset_accepts_a_scratch_table_that_returns(shop):
+    shop.start_copy()
+    stop_at_offset(shop)
+    offsets = binlog_end(shop)
+    shop.source("create table t(id int primary key); insert into t values (1); drop table t;" * 2)
+    resume_at(shop, offsets)
+    shop.settle()
+    assert len(shop.events("t", "c")) == 2 and not shop.source_problems(), shop.source_problems()
+
+
+@scenario
+def a_mask_follows_from_a_table_that_a_takeover_never_lists(shop):
+    take_over(shop, ITEMS, """create table backup like items;
+        insert into backup select * from items where id = 1; rename table items to goods""",
+              {"columns.mask": ["shop.items.s"]})
+    assert [each["after"]["s"] for each in shop.events("backup", "c")] == ["****"]
+
+
+@scenario
+def a_takeover_remembers_a_table_despite_create_if_not_exists(shop):
+    take_over(shop, ITEMS, "create table if not exists items(id int); drop table items")
+    shop.source("create table items(id int primary key)")
+    shop.reports("shop.items was replaced")
 
 
 @scenario

@@ -89,9 +89,24 @@ void note_reused_names(task_state& task, const table_state& table, const stateme
         note_reused_name(task, table, name, shown_of(task.settings.events.columns, table, former));
 }
 
+// If the new table is that of an online schema change, notes how it has begun.
+void note_new_shadow(task_state& task, const table_name& name, const statement& parsed,
+                     const table_state* model) {
+    auto* shadowed = task.tables.find_shadowed(name);
+    if (shadowed == nullptr) return;
+    const bool is_copy = !parsed.may_exist && (!parsed.model || model == shadowed);
+    shadowed->shadow.safe_name = is_copy ? name.table : "";
+    if (!parsed.may_exist) shadowed->shadow.columns.clear();
+    auto types = model != nullptr ? declared_types_of(*model) : parsed.types;
+    // IF NOT EXISTS may have had no effect.
+    if (parsed.may_exist) types.clear();
+    shadowed->shadow.set_types(name.table, std::move(types));
+    task.tables.note_change(*shadowed);
+}
+
 // Whether the source has seen neither the table's CREATE nor its columns.
 bool has_unknown_origin(const table_state* table) {
-    return table == nullptr || table->id == 0 || table->ddl.is_unannounced;
+    return table == nullptr || table->id == 0 || !table->is_present || table->ddl.is_unannounced;
 }
 
 // Whether the source's list of tables would have shown a table of this name.
@@ -255,7 +270,7 @@ result<> ddl_follower::resolve(statement& parsed) const {
 }
 
 void ddl_follower::apply(const statement& parsed) {
-    report_returns(task_, parsed);
+    report_unread_drops(task_, parsed);
     for (const auto& name : parsed.tables) {
         if (parsed.is == verb::create)
             create(name, parsed);
@@ -316,9 +331,7 @@ void ddl_follower::keep_rules(const table_state& former, const table_name& name)
 
 result<> ddl_follower::add_unannounced(table_state& table, bool precedes_takeover) {
     if (precedes_takeover && table.is_dropped && table.definition) {
-        // A truncate event would empty the copies of a table that can no longer be read.
-        report_return(task_, table);
-        events_.resume(table);
+        resume_dropped(task_, events_, table);
     } else {
         // The former connector has delivered a table that was gone before the source listed them.
         const auto is_taken_over = precedes_takeover ? was_visible(task_, table.name) : false;
@@ -413,16 +426,7 @@ void ddl_follower::note_altered(table_state& table, row_effect effect, const std
 
 void ddl_follower::create(const table_name& name, const statement& parsed) {
     const auto* model = parsed.model ? task_.tables.find_known(*parsed.model) : nullptr;
-    if (auto* shadowed = task_.tables.find_shadowed(name)) {
-        const bool is_copy = !parsed.may_exist && (!parsed.model || model == shadowed);
-        shadowed->shadow.safe_name = is_copy ? name.table : "";
-        if (!parsed.may_exist) shadowed->shadow.columns.clear();
-        auto types = model != nullptr ? declared_types_of(*model) : parsed.types;
-        // IF NOT EXISTS may have had no effect.
-        if (parsed.may_exist) types.clear();
-        shadowed->shadow.set_types(name.table, std::move(types));
-        task_.tables.note_change(*shadowed);
-    }
+    note_new_shadow(task_, name, parsed, model);
     if (!task_.settings.captures(name)) {
         if (model != nullptr) keep_rules(*model, name);
         return;
@@ -431,7 +435,14 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
     // MariaDB logs IF NOT EXISTS only if it creates the table.
     const bool resumes = table.may_repeat_drop && parsed.may_exist && parsed.precedes_takeover &&
                          !task_.facts.is_mariadb;
-    if (resumes) events_.resume(table);
+    if (resumes) resume_dropped(task_, events_, table);
+    const bool may_have_created =
+        !table.definition || (parsed.precedes_takeover &&
+                              (task_.facts.is_mariadb || !task_.listed_tables.contains(name)));
+    // The former connector may have delivered a table of this name that the source has not listed.
+    const bool may_have_records =
+        parsed.precedes_takeover && table.id == 0 &&
+        (parsed.may_replace || (parsed.may_exist && !task_.facts.is_mariadb));
     // All rows of a new table are in the stream.
     if (!table.is_present || !parsed.may_exist) {
         // A takeover has assumed records for each table of the catalog, which is ahead.
@@ -439,6 +450,7 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
             !table.ddl.may_be_renamed)
             table.topic.has_records = false;
         events_.renew(table, read_kind::definition);
+        table.topic.has_records |= may_have_records;
         table.topic.has_skipped_rows = table.masks.is_unread = false;
         table.ddl.is_created = true;
         table.engine = model != nullptr ? model->engine : parsed.engine;
@@ -450,7 +462,9 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
             parsed.model && parsed.precedes_takeover && has_unknown_origin(model);
         table.rules.hidden_columns.clear();
         if (model != nullptr) keep_rules(*model, name);
-    } else if (model != nullptr && model != &table && (!table.definition || resumes) &&
+        if (model == nullptr && parsed.model && parsed.precedes_takeover)
+            keep_rules({.name = *parsed.model}, name);
+    } else if (model != nullptr && model != &table && may_have_created &&
                task_.settings.has_column_rules()) {
         // The catalog is ahead of the stream, so this statement may have created the table.
         inherit_names(*model, table);

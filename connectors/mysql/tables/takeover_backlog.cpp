@@ -51,21 +51,29 @@ result<> suspect_new_key(task_state& task, table_state& table, statement& parsed
     return {};
 }
 
-void report_return(task_state& task, const table_state& table) {
+void resume_dropped(task_state& task, table_events& events, table_state& table) {
+    events.resume(table);
     task.note_doubt("the new offset is followed by the creation or by changes of table " +
                     table.name.text() +
                     ", which was dropped, so its copies may differ from its last rows");
 }
 
-void report_returns(task_state& task, const statement& parsed) {
+void report_unread_drops(task_state& task, const statement& parsed) {
     if (!parsed.precedes_takeover) return;
-    auto names = parsed.is == verb::create ? parsed.tables : std::vector<table_name>();
-    std::ranges::copy(std::views::values(parsed.renames), std::back_inserter(names));
+    const bool drops = parsed.is == verb::drop || parsed.is == verb::drop_database;
+    auto names = drops ? parsed.tables : std::vector<table_name>();
+    for (const auto& former : std::views::keys(parsed.renames)) {
+        if (std::ranges::count(std::views::values(parsed.renames), former) == 0)
+            names.push_back(former);
+    }
     for (const auto& name : names) {
-        const auto* table = task.tables.find_known(name);
-        if (table != nullptr && !table->is_present && table->is_dropped && table->definition &&
-            task.settings.captures(name) && !task.listed_tables.contains(name))
-            report_return(task, *table);
+        const auto* table = task.tables.find(name);
+        if (table != nullptr && table->topic.has_any_records() &&
+            std::ranges::any_of(table->reads, &pending_read::is_required))
+            task.note_doubt("the new offset is followed by DDL that requires a read of table " +
+                            name.text() +
+                            ", which was dropped or renamed, so its copies may lack "
+                            "rows or values");
     }
 }
 

@@ -10,10 +10,12 @@ namespace weir::connectors::mysql {
 // Marks an ALTER that may give the table's records another key. Blocks.
 result<> suspect_new_key(task_state& task, table_state& table, statement& parsed);
 
-// Reports that a dropped table has changes after a new offset. It cannot be read again.
-void report_return(task_state& task, const table_state& table);
-// Likewise for the names that a statement gives to tables. Precedes the statement's effects.
-void report_returns(task_state& task, const statement& parsed);
+// Continues a dropped table that has changes after a new offset. A truncate event would empty its
+// copies, and it cannot be read again.
+void resume_dropped(task_state& task, table_events& events, table_state& table);
+
+// Reports the tables that a statement removes while their topics need a read. Precedes its effects.
+void report_unread_drops(task_state& task, const statement& parsed);
 
 // Corrects the states of the names that a RENAME gives to tables. Precedes the statement's effects.
 void prepare_renames(task_state& task, const statement& parsed);
