@@ -234,11 +234,25 @@ def an_earlier_offset_reports_the_rename_of_a_dropped_table(shop):
 
 
 @scenario
+def an_earlier_offset_reports_an_emptied_copy_without_repairs(shop):
+    shop.source(ITEMS)
+    shop.capture = {"snapshot.repair": False}
+    shop.start_copy("items")
+    offsets = binlog_end(shop)
+    shop.source("""rename table items to archive; insert into archive(id) values (9);
+        drop table archive""")
+    return_to(shop, offsets)
+    shop.reports("requires a read of table shop.archive")
+
+
+@scenario
 def a_new_offset_accepts_a_scratch_table_that_returns(shop):
     shop.start_copy()
     stop_at_offset(shop)
     offsets = binlog_end(shop)
     shop.source("create table t(id int primary key); insert into t values (1); drop table t;" * 2)
+    shop.source("""create table u(id int primary key); insert into u values (1);
+        alter table u add n int default 1; drop table u; create table u(id int primary key)""")
     resume_at(shop, offsets)
     shop.settle()
     assert len(shop.events("t", "c")) == 2 and not shop.source_problems(), shop.source_problems()
@@ -247,9 +261,15 @@ def a_new_offset_accepts_a_scratch_table_that_returns(shop):
 @scenario
 def a_mask_follows_from_a_table_that_a_takeover_never_lists(shop):
     take_over(shop, ITEMS, """create table backup like items;
-        insert into backup select * from items where id = 1; rename table items to goods""",
-              {"columns.mask": ["shop.items.s"]})
-    assert [each["after"]["s"] for each in shop.events("backup", "c")] == ["****"]
+        create table if not exists spare like items;
+        insert into backup select * from items where id = 1; insert into spare select * from backup;
+        create table copied select * from items; alter table items rename column s to t;
+        rename table items to goods""", {"columns.mask": ["shop.items.s"]})
+    shop.await_events("goods", 3)
+    for table, column in ("backup", "s"), ("spare", "s"), ("goods", "t"):
+        assert {each["after"][column] for each in shop.events(table)} <= {"****", None}, table
+    assert shop.events("backup") and shop.events("spare")
+    shop.reports("shop.copied was created by a query")
 
 
 @scenario

@@ -271,6 +271,7 @@ result<> ddl_follower::resolve(statement& parsed) const {
 
 void ddl_follower::apply(const statement& parsed) {
     report_unread_drops(task_, parsed);
+    add_unlisted_tables(task_, parsed);
     for (const auto& name : parsed.tables) {
         if (parsed.is == verb::create)
             create(name, parsed);
@@ -462,8 +463,6 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
             parsed.model && parsed.precedes_takeover && has_unknown_origin(model);
         table.rules.hidden_columns.clear();
         if (model != nullptr) keep_rules(*model, name);
-        if (model == nullptr && parsed.model && parsed.precedes_takeover)
-            keep_rules({.name = *parsed.model}, name);
     } else if (model != nullptr && model != &table && may_have_created &&
                task_.settings.has_column_rules()) {
         // The catalog is ahead of the stream, so this statement may have created the table.

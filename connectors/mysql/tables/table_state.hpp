@@ -191,7 +191,7 @@ struct table_state {
     bool is_needed() const {
         return is_present || topic.has_any_records() || topic.definition_count > 0 ||
                !rules.hidden_columns.empty() || !rules.table_aliases.empty() ||
-               !foreign_keys.empty();
+               !rules.column_aliases.empty() || !foreign_keys.empty();
     }
 };
 

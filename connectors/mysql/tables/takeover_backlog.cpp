@@ -68,12 +68,24 @@ void report_unread_drops(task_state& task, const statement& parsed) {
     }
     for (const auto& name : names) {
         const auto* table = task.tables.find(name);
-        if (table != nullptr && table->topic.has_any_records() &&
-            std::ranges::any_of(table->reads, &pending_read::is_required))
+        // The return of a listed table replaces the rows of its copies.
+        if (table == nullptr || task.listed_tables.contains(name)) continue;
+        const bool needs_read = std::ranges::any_of(table->reads, &pending_read::is_required) ||
+                                (table->topic.was_truncated && !table->topic.difference.empty());
+        if (needs_read && table->topic.has_any_records())
             task.note_doubt("the new offset is followed by DDL that requires a read of table " +
                             name.text() +
                             ", which was dropped or renamed, so its copies may lack "
                             "rows or values");
+    }
+}
+
+void add_unlisted_tables(task_state& task, const statement& parsed) {
+    if (!parsed.precedes_takeover || !task.settings.has_column_rules()) return;
+    auto names = parsed.is == verb::alter ? parsed.tables : std::vector<table_name>();
+    if (parsed.model) names.push_back(*parsed.model);
+    for (const auto& name : names) {
+        if (task.settings.captures(name)) task.tables.entry(name);
     }
 }
 
