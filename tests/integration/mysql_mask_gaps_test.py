@@ -195,4 +195,31 @@ def a_hidden_column_that_takes_a_clear_name_is_a_problem(shop):
     shop.reports("shop.users has lost the column email")
 
 
+@scenario
+def a_mask_follows_a_shadow_table_with_a_cascade(shop):
+    columns = """(id int primary key, org int, email varchar(99),
+        foreign key (org) references orgs(id) on delete cascade)"""
+    shop.source(f"""create table orgs(id int primary key); create table users{columns};
+        insert into users values (1, null, 'secret')""")
+    shop.capture = {"columns.mask": ["shop.users.email"]}
+    shop.start_copy()
+    shop.source(f"""create table _users_gho{columns};
+        alter table _users_gho change email former varchar(99), add email varchar(99);
+        insert into _users_gho(id, former) select id, email from users;
+        rename table users to _users_del, _users_gho to users""")
+    shop.until(lambda: "former" in str(shop.events("users", "r")), "the table is read again")
+    assert "secret" not in str(shop.events("users"))
+
+
+@scenario
+def a_mask_follows_a_query_of_a_table_that_has_left(shop):
+    shop.source("create table t(id int primary key, s text); insert into t values (1, 'secret')")
+    shop.capture = {"tables": ["shop.*", "!shop.attic"], "columns.mask": ["shop.t.s"]}
+    shop.start_copy()
+    shop.source("rename table t to attic; create table copied select * from attic")
+    shop.reports("shop.copied was created by a query")
+    shop.settle()
+    assert shop.events("copied", "c") and "secret" not in str(shop.events("copied"))
+
+
 main()

@@ -273,6 +273,22 @@ def a_mask_follows_from_a_table_that_a_takeover_never_lists(shop):
 
 
 @scenario
+def a_takeover_reports_a_query_after_a_use_of_the_mask(shop):
+    take_over(shop, ITEMS, """create table backup like items; insert into backup values (1, 1, 'a');
+        drop table backup; create table copied select * from items; rename table items to goods""",
+              {"columns.mask": ["shop.items.s"]})
+    shop.reports("shop.copied was created by a query")
+
+
+@scenario
+def a_takeover_remembers_a_table_that_is_swapped_and_dropped(shop):
+    take_over(shop, ITEMS + "create table successor like items",
+              "rename table items to retired, successor to items; drop table items")
+    shop.source("create table items(id int primary key)")
+    shop.reports("shop.items was replaced")
+
+
+@scenario
 def a_takeover_remembers_a_table_despite_create_if_not_exists(shop):
     take_over(shop, ITEMS, "create table if not exists items(id int); drop table items")
     shop.source("create table items(id int primary key)")

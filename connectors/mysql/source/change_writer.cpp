@@ -323,7 +323,7 @@ result<> change_writer::adopt(bound_table& table) {
     } else if (std::ranges::any_of(with_.stream.committed()->ddl, creates_it)) {
         ddl_.hide_copied_columns(*table.state, definition);
         // An unused rule may name a table that was gone before the source listed them.
-        if (precedes_takeover() && !with_.task.rule_problems.empty())
+        if (precedes_takeover() && with_.task.has_unused_rule)
             with_.events.note_unknown_origin(*table.state, "was created by a query");
     }
     if (table.state->ddl.is_unannounced) ddl_.guess_unannounced_rules(*table.state, definition);

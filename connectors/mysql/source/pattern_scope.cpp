@@ -54,7 +54,7 @@ std::vector<std::string> expand_group(const std::string& part) {
     auto out = alternatives_of(std::string_view(part).substr(open + 1, close - open - 1));
     if (!std::ranges::all_of(out, is_literal_name)) return {part};
     for (auto& each : out)
-        each = part.substr(0, open) + each + part.substr(close + 1);
+        each = std::string(part).replace(open, close + 1 - open, each);
     return out;
 }
 

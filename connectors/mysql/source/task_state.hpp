@@ -45,7 +45,8 @@ struct task_state {
     std::string grant_problem = {};           // the user may read no table of a pattern
     std::vector<std::string> grants = {};     // before `listed_tables` was read
     std::set<table_name> listed_tables = {};  // the captured ones, when connecting
-    bool may_hide_tables = false;             // by the grants, or by a filter of the binlog
+    bool has_unused_rule = false;  // in the catalog, even if it has matched a former name
+    bool may_hide_tables = false;  // by the grants, or by a filter of the binlog
 
     event_origin origin = {};
     std::unique_ptr<cdc::event_writer> writer = {};

@@ -104,6 +104,12 @@ void note_new_shadow(task_state& task, const table_name& name, const statement& 
     task.tables.note_change(*shadowed);
 }
 
+// A foreign key alone gives a table a state too.
+bool has_followed_rules(const table_state& table) {
+    return table.is_present || !table.rules.table_aliases.empty() ||
+           !table.rules.hidden_columns.empty();
+}
+
 // Whether the source has seen neither the table's CREATE nor its columns.
 bool has_unknown_origin(const table_state* table) {
     return table == nullptr || table->id == 0 || !table->is_present || table->ddl.is_unannounced;
@@ -272,6 +278,7 @@ result<> ddl_follower::resolve(statement& parsed) const {
 void ddl_follower::apply(const statement& parsed) {
     report_unread_drops(task_, parsed);
     add_unlisted_tables(task_, parsed);
+    note_vacated_names(task_, events_, parsed);
     for (const auto& name : parsed.tables) {
         if (parsed.is == verb::create)
             create(name, parsed);
@@ -289,7 +296,6 @@ void ddl_follower::apply(const statement& parsed) {
     }
     prepare_renames(task_, parsed);
     rename(parsed);
-    note_vacated_names(task_, events_, parsed);
 }
 
 result<> ddl_follower::rebuild(const statement& parsed) {
@@ -363,7 +369,9 @@ void ddl_follower::hide_copied_columns(table_state& table, const table_definitio
     if (!task_.settings.has_column_rules()) return;
     const auto& rules = task_.settings.events.columns;
     for (const auto& [name, former] : task_.tables.all()) {
-        if (!former.is_present) continue;
+        // A table that has left the capture still has its hidden values.
+        if (!former.is_present && (former.is_dropped || former.rules.hidden_columns.empty()))
+            continue;
         for (const auto& each : definition.columns) {
             if (!may_have_column(former, each.name) ||
                 shown_of(rules, former, each.name) >= shown_of(rules, table, each.name))
@@ -497,7 +505,7 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
     }
     // pt-online-schema-change creates its table without LIKE.
     if (const auto* known = task_.tables.find_known(name);
-        shadowed != nullptr && (known == nullptr || !known->is_needed()))
+        shadowed != nullptr && (known == nullptr || !has_followed_rules(*known)))
         keep_rules(*shadowed, name);
     if (auto* ruled = task_.tables.find_known(name);
         ruled != nullptr && task_.settings.has_column_rules()) {

@@ -106,6 +106,9 @@ void prepare_renames(task_state& task, const statement& parsed) {
 void note_vacated_names(task_state& task, table_events& events, const statement& parsed) {
     if (!parsed.precedes_takeover) return;
     auto names = parsed.is == verb::drop ? parsed.tables : std::vector<table_name>();
+    // EXCHANGE PARTITION replaces the rows of its second table.
+    if (parsed.is == verb::alter && parsed.tables.size() == 2)
+        names.push_back(parsed.tables.back());
     std::set<table_name> given;  // such a name has had no records before the statement
     for (const auto& [former, name] : parsed.renames) {
         if (!given.contains(former)) names.push_back(former);

@@ -23,7 +23,7 @@ void add_unlisted_tables(task_state& task, const statement& parsed);
 // Corrects the states of the names that a RENAME gives to tables. Precedes the statement's effects.
 void prepare_renames(task_state& task, const statement& parsed);
 
-// Remembers that the topics of dropped or renamed tables have records. Follows the effects.
+// Remembers that the topics of dropped or renamed tables have records. Precedes the effects.
 void note_vacated_names(task_state& task, table_events& events, const statement& parsed);
 
 }  // namespace weir::connectors::mysql
