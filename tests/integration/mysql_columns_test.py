@@ -2,7 +2,7 @@
 Method: create the copy with other types, or change the source's, and read the sink's problem."""
 import re
 
-from mysql_pipeline import ITEMS, main, only_on
+from mysql_pipeline import ITEMS, main, mysql_only, only_on
 from pipeline_process import weir
 from postgres_capture import component
 from sync_edits import problem, reset
@@ -26,7 +26,7 @@ def a_type_that_the_copys_column_would_misread_is_a_problem(shop):
 
 
 @scenario
-@only_on("8.0", "8.4", "9")  # MariaDB's JSON is a text.
+@mysql_only  # MariaDB's JSON is a text.
 def the_advice_after_a_new_type_keeps_the_values(shop):
     shop.source("""create table t(id int primary key, doc text, flag bit(1));
         insert into t values (1, '{"a": 1}', 1)""")

@@ -1,22 +1,9 @@
 """Goal: an offset that a user sets takes effect, or is refused or reported with the cause.
 Method: stop the source, alter its offset over REST, and resume it."""
-import json
 import urllib.error
 
-from mysql_pipeline import ITEMS, binlog_end, main, only_on, resume_at, return_to
+from mysql_pipeline import ITEMS, binlog_end, main, only_on, resume_at, return_to, stop_at_offset
 from sync_pair import EVOLVING, scenario
-
-
-def stop_at_offset(shop):
-    shop.settle()
-    shop.weir.ask("PUT", "/connectors/shop/stop")
-    shop.until(lambda: shop.weir.state("shop") == "STOPPED", "the stop")
-    return json.loads(shop.weir.page("/connectors/shop/offsets"))["offsets"][0]
-
-
-def resume_at_offset(shop, stored):
-    shop.weir.ask("PATCH", "/connectors/shop/offsets", {"offsets": [stored]})
-    shop.weir.ask("PUT", "/connectors/shop/resume")
 
 
 @scenario
@@ -57,7 +44,7 @@ def an_offset_after_ddl_may_lack_its_gtid(shop):
     file, size = shop.source("show binary logs")[-1][:2]
     stored["offset"].update(file=file, pos=size, server_id=shop.source("select @@server_id")[0][0])
     shop.source("insert into items(id) values (4)")
-    resume_at_offset(shop, stored)
+    resume_at(shop, [stored])
     shop.equal("items")
 
 
@@ -73,7 +60,7 @@ def an_offset_that_lacks_an_earlier_gtid_is_a_problem(shop):
     stored = stop_at_offset(shop)
     stored["offset"]["gtids"] = ",".join(
         each for each in stored["offset"]["gtids"].split(",") if not each.startswith(other))
-    resume_at_offset(shop, stored)
+    resume_at(shop, [stored])
     shop.reports("shop.items may have outdated rows", "the offset's gtids lack")
 
 
@@ -91,7 +78,7 @@ def an_offset_within_a_compressed_transaction_names_its_cause(shop):
     # Debezium counts the rows of an event, but not the events within a payload.
     stored["offset"] = {"file": file, "pos": payload[1], "gtids": gtids, "row": 2,
                         "server_id": payload[3]}
-    resume_at_offset(shop, stored)
+    resume_at(shop, [stored])
     shop.stops("binlog_transaction_compression")
 
 

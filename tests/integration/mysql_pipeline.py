@@ -47,6 +47,13 @@ def take_over(shop, tables, backlog, options=None):
     shop.settle()
 
 
+def stop_at_offset(shop):
+    shop.settle()
+    shop.weir.ask("PUT", "/connectors/shop/stop")
+    shop.until(lambda: shop.weir.state("shop") == "STOPPED", "the stop")
+    return json.loads(shop.weir.page("/connectors/shop/offsets"))["offsets"][0]
+
+
 def resume_at(shop, offsets):
     shop.weir.ask("PATCH", "/connectors/shop/offsets", {"offsets": offsets})
     shop.weir.ask("PUT", "/connectors/shop/resume")
@@ -54,9 +61,7 @@ def resume_at(shop, offsets):
 
 def return_to(shop, offsets):
     """Moves the running source to earlier offsets, and waits until it has caught up."""
-    shop.settle()
-    shop.weir.ask("PUT", "/connectors/shop/stop")
-    shop.until(lambda: shop.weir.state("shop") == "STOPPED", "the source stops")
+    stop_at_offset(shop)
     resume_at(shop, offsets)
     shop.settle()
 

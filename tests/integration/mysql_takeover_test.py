@@ -1,6 +1,6 @@
 """Goal: after a takeover, DDL on tables that the source has never seen is followed or reported.
 Method: start the source at an offset before a backlog of statements, and read its topics."""
-from mysql_pipeline import ITEMS, main, only_on, take_over
+from mysql_pipeline import ITEMS, main, mysql_only, take_over
 from sync_pair import scenario
 
 TAKEN_TABLES = ITEMS + """create table log(n int); insert into log values (1);
@@ -85,7 +85,7 @@ def a_takeover_reports_a_dropped_table_in_a_shared_topic(shop):
 
 
 @scenario
-@only_on("8.0", "8.4", "9")  # MariaDB allows no such key.
+@mysql_only  # MariaDB allows no such key.
 def a_takeover_reports_new_values_in_a_generated_key(shop):
     take_over(shop, "create table t(a decimal(5, 2), k int as (a * 100) stored primary key)",
               "alter table t modify a decimal(5, 1)")
@@ -93,7 +93,7 @@ def a_takeover_reports_new_values_in_a_generated_key(shop):
 
 
 @scenario
-@only_on("8.0", "8.4", "9")
+@mysql_only
 def a_takeover_reports_a_rebuilt_generated_key(shop):
     take_over(shop, """create table t(id int, ts timestamp, d date as (date(ts)) stored,
         primary key(id, d))""", "optimize table t")

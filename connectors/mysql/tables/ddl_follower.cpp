@@ -276,9 +276,7 @@ result<> ddl_follower::resolve(statement& parsed) const {
 }
 
 void ddl_follower::apply(const statement& parsed) {
-    report_unread_drops(task_, parsed);
-    add_unlisted_tables(task_, parsed);
-    note_vacated_names(task_, events_, parsed);
+    prepare_tables(task_, events_, parsed);
     for (const auto& name : parsed.tables) {
         if (parsed.is == verb::create)
             create(name, parsed);

@@ -23,6 +23,59 @@ bool removes_chosen_key(const task_state& task, const table_name& table, const s
            std::ranges::any_of(std::views::keys(parsed.renamed_columns), is_chosen);
 }
 
+// Reports the tables that the statement removes while their topics need a read.
+void report_unread_drops(task_state& task, const statement& parsed) {
+    const bool drops = parsed.is == verb::drop || parsed.is == verb::drop_database;
+    auto names = drops ? parsed.tables : std::vector<table_name>();
+    for (const auto& former : std::views::keys(parsed.renames)) {
+        if (std::ranges::count(std::views::values(parsed.renames), former) == 0)
+            names.push_back(former);
+    }
+    for (const auto& name : names) {
+        const auto* table = task.tables.find(name);
+        // The return of a listed table replaces the rows of its copies.
+        if (table == nullptr || task.listed_tables.contains(name)) continue;
+        const bool needs_read = std::ranges::any_of(table->reads, &pending_read::is_required) ||
+                                (table->topic.was_truncated && !table->topic.difference.empty());
+        if (needs_read && table->topic.has_any_records())
+            task.note_doubt("the new offset is followed by DDL that requires a read of table " +
+                            name.text() +
+                            ", which was dropped or renamed, so its copies may lack "
+                            "rows or values");
+    }
+}
+
+// Gives a state to each table that is gone but may pass its column rules on.
+void add_unlisted_tables(task_state& task, const statement& parsed) {
+    if (!task.settings.has_column_rules()) return;
+    auto names = parsed.is == verb::alter ? parsed.tables : std::vector<table_name>();
+    if (parsed.model) names.push_back(*parsed.model);
+    for (const auto& name : names) {
+        if (task.settings.captures(name)) task.tables.entry(name);
+    }
+}
+
+// Remembers that the topics of dropped or renamed tables have records.
+void note_vacated_names(task_state& task, table_events& events, const statement& parsed) {
+    auto names = parsed.is == verb::drop ? parsed.tables : std::vector<table_name>();
+    // EXCHANGE PARTITION replaces the rows of its second table.
+    if (parsed.is == verb::alter && parsed.tables.size() == 2)
+        names.push_back(parsed.tables.back());
+    std::set<table_name> given;  // such a name has had no records before the statement
+    for (const auto& [former, name] : parsed.renames) {
+        if (!given.contains(former)) names.push_back(former);
+        given.insert(name);
+    }
+    for (const auto& name : names) {
+        if (!task.settings.captures(name)) continue;
+        auto& table = task.tables.entry(name);
+        if (table.id != 0) continue;
+        table.topic.has_records = true;
+        events.remove(table, "dropped");
+        task.tables.note_change(table);
+    }
+}
+
 }  // namespace
 
 result<> suspect_new_key(task_state& task, table_state& table, statement& parsed) {
@@ -58,37 +111,6 @@ void resume_dropped(task_state& task, table_events& events, table_state& table) 
                     ", which was dropped, so its copies may differ from its last rows");
 }
 
-void report_unread_drops(task_state& task, const statement& parsed) {
-    if (!parsed.precedes_takeover) return;
-    const bool drops = parsed.is == verb::drop || parsed.is == verb::drop_database;
-    auto names = drops ? parsed.tables : std::vector<table_name>();
-    for (const auto& former : std::views::keys(parsed.renames)) {
-        if (std::ranges::count(std::views::values(parsed.renames), former) == 0)
-            names.push_back(former);
-    }
-    for (const auto& name : names) {
-        const auto* table = task.tables.find(name);
-        // The return of a listed table replaces the rows of its copies.
-        if (table == nullptr || task.listed_tables.contains(name)) continue;
-        const bool needs_read = std::ranges::any_of(table->reads, &pending_read::is_required) ||
-                                (table->topic.was_truncated && !table->topic.difference.empty());
-        if (needs_read && table->topic.has_any_records())
-            task.note_doubt("the new offset is followed by DDL that requires a read of table " +
-                            name.text() +
-                            ", which was dropped or renamed, so its copies may lack "
-                            "rows or values");
-    }
-}
-
-void add_unlisted_tables(task_state& task, const statement& parsed) {
-    if (!parsed.precedes_takeover || !task.settings.has_column_rules()) return;
-    auto names = parsed.is == verb::alter ? parsed.tables : std::vector<table_name>();
-    if (parsed.model) names.push_back(*parsed.model);
-    for (const auto& name : names) {
-        if (task.settings.captures(name)) task.tables.entry(name);
-    }
-}
-
 void prepare_renames(task_state& task, const statement& parsed) {
     if (!parsed.precedes_takeover) return;
     const auto former_names = std::views::keys(parsed.renames);
@@ -103,25 +125,11 @@ void prepare_renames(task_state& task, const statement& parsed) {
     }
 }
 
-void note_vacated_names(task_state& task, table_events& events, const statement& parsed) {
+void prepare_tables(task_state& task, table_events& events, const statement& parsed) {
     if (!parsed.precedes_takeover) return;
-    auto names = parsed.is == verb::drop ? parsed.tables : std::vector<table_name>();
-    // EXCHANGE PARTITION replaces the rows of its second table.
-    if (parsed.is == verb::alter && parsed.tables.size() == 2)
-        names.push_back(parsed.tables.back());
-    std::set<table_name> given;  // such a name has had no records before the statement
-    for (const auto& [former, name] : parsed.renames) {
-        if (!given.contains(former)) names.push_back(former);
-        given.insert(name);
-    }
-    for (const auto& name : names) {
-        if (!task.settings.captures(name)) continue;
-        auto& table = task.tables.entry(name);
-        if (table.id != 0) continue;
-        table.topic.has_records = true;
-        events.remove(table, "dropped");
-        task.tables.note_change(table);
-    }
+    report_unread_drops(task, parsed);
+    add_unlisted_tables(task, parsed);
+    note_vacated_names(task, events, parsed);
 }
 
 }  // namespace weir::connectors::mysql

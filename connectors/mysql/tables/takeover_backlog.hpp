@@ -14,16 +14,10 @@ result<> suspect_new_key(task_state& task, table_state& table, statement& parsed
 // copies, and it cannot be read again.
 void resume_dropped(task_state& task, table_events& events, table_state& table);
 
-// Reports the tables that a statement removes while their topics need a read. Precedes its effects.
-void report_unread_drops(task_state& task, const statement& parsed);
-
-// Gives a state to each table that is gone but may pass its column rules on. Precedes the effects.
-void add_unlisted_tables(task_state& task, const statement& parsed);
+// Prepares the states of the tables that a statement names. Precedes its effects.
+void prepare_tables(task_state& task, table_events& events, const statement& parsed);
 
 // Corrects the states of the names that a RENAME gives to tables. Precedes the statement's effects.
 void prepare_renames(task_state& task, const statement& parsed);
-
-// Remembers that the topics of dropped or renamed tables have records. Precedes the effects.
-void note_vacated_names(task_state& task, table_events& events, const statement& parsed);
 
 }  // namespace weir::connectors::mysql
