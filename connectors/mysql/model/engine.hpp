@@ -20,10 +20,11 @@ inline bool is_crash_prone_engine(std::string_view engine) {
     return is_reliable_until_crash(engine) || engine == "archive";
 }
 
-// These engines show rows that are stored elsewhere. CSV also rounds the values that it stores.
-inline bool is_foreign_engine(std::string_view engine) {
-    return engine == "federated" || engine == "connect" || engine == "spider" ||
-           engine == "sphinx" || engine == "oqgraph" || engine == "csv";
+// Other engines may show rows that are stored elsewhere, let rows expire, or log nothing. CSV also
+// rounds the values that it stores.
+inline bool is_supported_engine(std::string_view engine) {
+    return engine == "innodb" || engine == "blackhole" || is_memory_engine(engine) ||
+           is_crash_prone_engine(engine);
 }
 
 }  // namespace weir::connectors::mysql

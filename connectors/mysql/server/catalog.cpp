@@ -200,10 +200,11 @@ result<described_table> describe_table(session& server, const table_name& name) 
         return unsupported("table " + name.text() +
                            " is a MERGE table, whose changes the binlog may assign "
                            "to its parts; Weir can capture neither it nor its parts");
-    if (is_foreign_engine(base::lower(table->front()[0])))
+    out.engine = base::lower(table->front()[0]);
+    // The engine is empty if the server cannot open the table.
+    if (!out.engine.empty() && !is_supported_engine(out.engine))
         return unsupported("table " + name.text() + " has the engine " + table->front()[0] +
                            ", so its rows may change without events in the binlog");
-    out.engine = base::lower(table->front()[0]);
     const auto rows = server.query(
         "SELECT COLUMN_NAME, COLUMN_TYPE, IS_NULLABLE, CHARACTER_SET_NAME, COLUMN_DEFAULT IS NULL, "
         "COLUMN_DEFAULT, EXTRA, COLUMN_KEY, COLLATION_NAME "

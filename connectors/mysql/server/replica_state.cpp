@@ -132,9 +132,8 @@ result<> read_group_facts(session& server, replica_state& into) {
 }
 
 result<> read_galera_facts(session& server, replica_state& into) {
-    const auto galera =
-        server.query("SHOW GLOBAL VARIABLES WHERE Variable_name = 'wsrep_on' AND Value = 'ON'");
-    if (!galera || galera->empty()) return galera ? result<>() : pass(galera);
+    const auto galera = runs_galera(server);
+    if (!galera || !*galera) return galera ? result<>() : pass(galera);
     const auto rows = server.query(
         "SHOW GLOBAL STATUS WHERE Variable_name IN ('wsrep_ready', 'wsrep_cluster_state_uuid', "
         "'wsrep_cluster_conf_id', 'wsrep_incoming_addresses')");
@@ -205,6 +204,21 @@ result<> await_galera_commits(session& server) {
                         " has yet to apply the transactions of its cluster: " + read.error().text,
                     error_kind::temporary);
     return server.execute("SET wsrep_sync_wait = DEFAULT");
+}
+
+bool runs_galera(std::string_view wsrep_on, std::string_view provider) {
+    // Percona XtraDB Cluster has wsrep_on only as a variable of the session.
+    return wsrep_on.empty() ? !provider.empty() && provider != "none" : wsrep_on == "ON";
+}
+
+result<bool> runs_galera(session& server) {
+    const auto rows =
+        server.query("SHOW GLOBAL VARIABLES WHERE Variable_name IN ('wsrep_on', 'wsrep_provider')");
+    if (!rows) return pass(rows);
+    std::map<std::string, std::string> values;
+    for (const auto& row : *rows)
+        values[row[0]] = row[1];
+    return runs_galera(values["wsrep_on"], values["wsrep_provider"]);
 }
 
 }  // namespace weir::connectors::mysql

@@ -29,4 +29,8 @@ result<bool> is_read_only(session& server);
 // Waits until a Galera node has applied what its cluster has committed so far.
 result<> await_galera_commits(session& server);
 
+// Takes the global values of these variables, which are empty if the server lacks them. Pure.
+bool runs_galera(std::string_view wsrep_on, std::string_view provider);
+result<bool> runs_galera(session& server);
+
 }  // namespace weir::connectors::mysql

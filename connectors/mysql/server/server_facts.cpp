@@ -36,7 +36,7 @@ result<server_facts> read_variables(session& server) {
         "'binlog_format', 'binlog_row_image', 'binlog_row_metadata', 'binlog_expire_logs_seconds', "
         "'sync_binlog', 'binlog_storage_engine', 'binlog_optimize_thread_scheduling', "
         "'log_slave_updates', 'log_replica_updates', 'slave_preserve_commit_order', "
-        "'replica_preserve_commit_order', "
+        "'replica_preserve_commit_order', 'slave_run_triggers_for_rbr', 'wsrep_provider', "
         "'slave_parallel_workers', 'replica_parallel_workers', 'lower_case_table_names', "
         "'binlog_row_value_options', 'innodb_flush_log_at_trx_commit', "
         "'innodb_native_foreign_keys', 'wsrep_on', 'wsrep_node_name', 'wsrep_gtid_mode')");
@@ -60,6 +60,7 @@ result<> read_binlog_facts(session& server, server_facts& into) {
     if (!sets) return pass(sets);
     const auto status = show_binlog_status(server);
     if (!status && status.error().code != server_code::privilege_denied) return pass(status);
+    into.has_closed_binlog = status && status->empty() && into.variable("log_bin") == "ON";
     if (!status || status->empty()) return {};
     const auto& row = status->front();
     into.can_see_binlog = true;

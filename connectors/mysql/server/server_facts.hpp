@@ -19,7 +19,8 @@ struct server_facts {
     bool is_mariadb = false;
     unsigned long version = 0;  // see session::version()
     std::map<std::string, std::string, std::less<>> variables = {};
-    bool can_see_binlog = false;  // it is on, and the user may ask about it
+    bool can_see_binlog = false;     // it is on, and the user may ask about it
+    bool has_closed_binlog = false;  // after an error, although log_bin is ON
     binlog_point end = {};
     std::vector<binlog_file> files = {};
     gtid_set purged = {};                       // MySQL's
@@ -53,7 +54,7 @@ struct server_facts {
                (flushing == "1" || flushing == "3");
     }
     bool flushes_lazily() const { return variable("innodb_flush_log_at_trx_commit") == "0"; }
-    bool is_galera() const { return variable("wsrep_on") == "ON"; }
+    bool is_galera() const { return runs_galera(variable("wsrep_on"), variable("wsrep_provider")); }
     bool has_node_gtids() const { return is_galera() && variable("wsrep_gtid_mode") == "OFF"; }
     // Whether a transaction with this server id was made here. Galera nodes may share an id.
     bool is_origin_of(std::uint32_t id) const { return id == server_id && !is_galera(); }

@@ -1,6 +1,7 @@
 #include "connectors/mysql/source/findings.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <ranges>
 #include <set>
@@ -8,6 +9,7 @@
 #include "base/text/ascii.hpp"
 #include "base/text/lists.hpp"
 #include "base/text/numbers.hpp"
+#include "base/text/unicode_case.hpp"
 #include "connect/cdc/events/record_key.hpp"
 #include "connect/cdc/events/table_notices.hpp"
 #include "connectors/mysql/source/dialect.hpp"
@@ -94,22 +96,21 @@ bool has_revoked_database(session& server) {
     });
 }
 
+// SHOW DATABASES is refused under skip_show_database.
+bool sees_database(session& server, const std::function<bool(const std::string&)>& is_wanted) {
+    const auto rows = server.query("SELECT SCHEMA_NAME FROM information_schema.SCHEMATA");
+    return !rows || std::ranges::any_of(*rows, [&](const auto& row) { return is_wanted(row[0]); });
+}
+
 // Whether the pattern names a database that does not exist. The server may ignore the case of
 // names, but globs do not.
 bool lacks_database(session& server, const cdc::table_filter::entry& entry) {
     const auto name = parts_of(entry).database;
     const auto prefix = base::lower(database_prefix(entry));
     if (prefix.empty() && !is_literal_name(name)) return false;
-    const auto rows = server.query("SHOW DATABASES");
-    return rows && std::ranges::none_of(*rows, [&](const auto& row) {
-               return prefix.empty() ? row[0] == name : base::lower(row[0]).starts_with(prefix);
-           });
-}
-
-bool sees_no_database(session& server) {
-    const auto rows = server.query("SHOW DATABASES");
-    return rows &&
-           std::ranges::all_of(*rows, [](const auto& row) { return is_system_database(row[0]); });
+    return !sees_database(server, [&](const std::string& each) {
+        return prefix.empty() ? each == name : base::lower(each).starts_with(prefix);
+    });
 }
 
 // The catalog hides the tables that the user may not read, so only a query shows a missing grant.
@@ -135,7 +136,8 @@ void check_pattern(session& server, const cdc::table_filter::entry& entry,
                             .option = entry.pattern.option(),
                             .hides_tables = true});
     } else if (denials == std::ssize(samples) &&
-               (names_database || !database_prefix(entry).empty() || sees_no_database(server))) {
+               (names_database || !database_prefix(entry).empty() ||
+                !sees_database(server, std::not_fn(is_system_database)))) {
         into.push_back({.is = severity::stops_new_source,
                         .text = "the user may not read " + text + ". " + remedy,
                         .option = entry.pattern.option(),
@@ -392,12 +394,42 @@ result<> check_locks(session& server, std::span<const catalog_table> captured,
     return {};
 }
 
+void check_binlog(const server_facts& facts, std::vector<finding>& into) {
+    if (facts.has_closed_binlog)
+        into.push_back({.is = severity::stops_source,
+                        .text = "the server has stopped writing its binlog after an error. Correct "
+                                "the cause that its log names, and restart the server",
+                        .loses_changes = true});
+    if (!facts.variable("binlog_storage_engine").empty())
+        into.push_back({severity::stops_source,
+                        "binlog_storage_engine is set, and the source cannot read such a "
+                        "binlog. Remove that setting from my.cnf, and restart the server"});
+    if (facts.variable("binlog_optimize_thread_scheduling") == "OFF")
+        into.push_back({severity::stops_source,
+                        "binlog_optimize_thread_scheduling is OFF, so a snapshot cannot "
+                        "tell which commits it sees. Remove that setting from my.cnf, and "
+                        "restart the server"});
+    if (facts.variable("lower_case_table_names") == "2")
+        into.push_back(
+            {severity::stops_source,
+             "lower_case_table_names is 2, so the binlog and the catalog spell names differently. "
+             "Create the server with lower_case_table_names = 1, or on a file system that "
+             "distinguishes case, such as a Docker volume"});
+}
+
 void check_replication(const server_facts& facts, const source_settings& settings,
                        setting_checker& check) {
     using enum severity;
     if (facts.replica.is_replica || facts.is_galera())
         check.require_at_start("log_replica_updates", "log_slave_updates",
                                "this server does not log the changes that it gets from others");
+    if (facts.replica.is_replica && facts.variable("replica_run_triggers_for_rbr") == "YES")
+        check.found.push_back(
+            {.is = stops_source,
+             .text = "slave_run_triggers_for_rbr is YES, so the binlog lacks what this replica's "
+                     "triggers write. " +
+                     check.remedy("slave_run_triggers_for_rbr", "LOGGING"),
+             .loses_changes = true});
     if (!facts.replica.fault.empty()) check.found.push_back({warning, facts.replica.fault});
     if (facts.replica.is_hidden && facts.replica.fault.empty())
         check.found.push_back({warning,
@@ -472,15 +504,7 @@ std::vector<finding> setting_findings(const server_facts& facts, const source_se
     check.require(stops_new_source, "binlog_row_image", "FULL", "the binlog has partial rows");
     check.require(stops_new_source, "binlog_row_metadata", "FULL",
                   "the binlog lacks the columns' names");
-    if (!facts.variable("binlog_storage_engine").empty())
-        check.found.push_back({stops_source,
-                               "binlog_storage_engine is set, and the source cannot read such a "
-                               "binlog. Remove that setting from my.cnf, and restart the server"});
-    if (facts.variable("binlog_optimize_thread_scheduling") == "OFF")
-        check.found.push_back({stops_source,
-                               "binlog_optimize_thread_scheduling is OFF, so a snapshot cannot "
-                               "tell which commits it sees. Remove that setting from my.cnf, and "
-                               "restart the server"});
+    check_binlog(facts, check.found);
     check_replication(facts, settings, check);
     check.require(warning, "binlog_row_value_options", "''",
                   "the binlog may omit what a trigger changes in a JSON value");
@@ -508,10 +532,10 @@ std::vector<finding> setting_findings(const server_facts& facts, const source_se
     for (const auto& each : settings.tables.entries()) {
         const auto& text = each.pattern.text();
         if (facts.variable("lower_case_table_names") == "1" && each.exclude &&
-            each.pattern.option() == "tables" && text != base::lower(text))
+            each.pattern.option() == "tables" && text != base::unicode_lower(text))
             check.found.push_back({stops_source,
                                    "the server stores names in lower case, so !" + text +
-                                       " excludes nothing; write !" + base::lower(text),
+                                       " excludes nothing; write !" + base::unicode_lower(text),
                                    "tables"});
     }
     check_filters(facts, settings, captured, check.found);
@@ -570,7 +594,7 @@ result<std::vector<finding>> table_findings(session& server, const server_facts&
     std::vector<finding> out;
     const auto account = read_account(server);
     if (!account) return pass(account);
-    if (facts.variable("log_bin") == "ON" && !facts.can_see_binlog)
+    if (facts.variable("log_bin") == "ON" && !facts.can_see_binlog && !facts.has_closed_binlog)
         out.push_back({severity::stops_source, "the user may not see the binlog's position. " +
                                                    grant_advice("REPLICATION CLIENT", *account)});
     check_patterns(server, settings.tables, captured, *account, out);

@@ -58,8 +58,9 @@ result<std::string> find_any_writer(session& server, const connection_settings& 
 }
 
 result<bool> has_several_writable_nodes(session& server) {
+    if (auto galera = runs_galera(server); !galera || *galera) return galera;
     const auto rows = server.query(
-        "SHOW GLOBAL VARIABLES WHERE Variable_name = 'wsrep_on' AND Value = 'ON' OR "
+        "SHOW GLOBAL VARIABLES WHERE "
         "Variable_name = 'group_replication_single_primary_mode' AND Value = 'OFF'");
     if (!rows) return pass(rows);
     return !rows->empty();

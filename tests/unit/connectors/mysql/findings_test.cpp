@@ -61,6 +61,26 @@ TEST(mysql_findings, ask_for_slave_monitor_only_with_several_hosts) {
     }
 }
 
+TEST(mysql_findings, refuse_a_server_whose_binlog_spells_names_differently) {
+    auto server = prepared_server(80400);
+    for (const std::string mode : {"0", "1", "2"}) {
+        server.variables["lower_case_table_names"] = mode;
+        EXPECT_EQ(std::ranges::count(setting_findings(server, {}, {}), severity::stops_source,
+                                     &finding::is),
+                  mode == "2" ? 1 : 0);
+    }
+}
+
+TEST(mysql_findings, require_that_a_percona_node_logs_the_changes_of_others) {
+    auto server = prepared_server(80400);
+    server.variables["log_replica_updates"] = "OFF";
+    for (const std::string provider : {"none", "libgalera_smm.so"}) {
+        server.variables["wsrep_provider"] = provider;
+        EXPECT_EQ(std::ranges::any_of(setting_findings(server, {}, {}), &finding::loses_changes),
+                  provider != "none");
+    }
+}
+
 TEST(mysql_findings, match_a_binlog_filter_in_the_case_that_the_server_uses) {
     auto server = prepared_server(80400);
     server.ignored_databases = "Shop";
