@@ -173,4 +173,46 @@ def a_takeover_reports_new_keys_and_repeated_rows(shop):
                  "shop.pairs may have another key")
 
 
+@scenario
+def a_takeover_masks_a_copy_of_a_table_outside_the_capture(shop):
+    take_over(shop, ITEMS, """create table stage like items; insert into stage select * from items;
+        alter table stage rename column s to t""",
+              {"columns.mask": ["shop.items.s"], "tables": ["shop.*", "!shop.stage"]})
+    shop.reports("renames or copies table shop.items")
+    shop.source("create table copied select * from stage where id = 1")
+    shop.settle()
+    assert [each["after"]["t"] for each in shop.events("copied", "c")] == ["****"]
+
+
+@scenario
+def a_takeover_reports_a_query_although_its_rule_is_in_use(shop):
+    take_over(shop, """create table users(id int primary key, email text);
+        create table users_2020(id int primary key, mail text);
+        insert into users_2020 values (1, 'private')""", """insert into users values (1, 'x');
+        create table copied select * from users_2020; drop table users_2020""",
+              {"columns.mask": ["shop.user*.*mail"]})
+    shop.reports("shop.copied was created by a query")
+
+
+@scenario
+def a_takeover_reports_clear_values_under_a_former_name(shop):
+    take_over(shop, ITEMS, "rename table items to goods", {"columns.mask": ["shop.goods.s"]})
+    shop.reports("renames or copies table shop.items", "check the column rules")
+
+
+@scenario
+def a_takeover_reports_a_new_key_of_a_table_that_is_gone(shop):
+    take_over(shop, "create table t(a int primary key, b int); insert into t values (1, 5)", """
+        alter table t drop primary key, add primary key(b); update t set a = 2; drop table t""")
+    shop.reports("requires a read of table shop.t")
+
+
+@scenario
+def a_takeover_reports_a_dropped_database_that_it_captures(shop):
+    take_over(shop, "create database stock; create database scratch; create table stock.t(n int)",
+              "drop database stock; drop database scratch", {"tables": ["shop.*", "stock.*"]})
+    shop.reports("the drop of database stock")
+    assert "scratch" not in shop.source_problems()
+
+
 main()

@@ -150,7 +150,6 @@ void read_drop(token_reader& tokens, statement& into) {
 }
 
 void read_renamed_column(token_reader& tokens, statement& into) {
-    into.may_lack_renamed_column |= tokens.is("if");
     tokens.skip("if exists");
     auto former = tokens.take_column();
     tokens.accept("to");

@@ -92,10 +92,9 @@ struct statement {
     std::vector<std::string> defaulted_columns = {};   // named by ALTER COLUMN
     std::vector<std::string> renumbered_columns = {};  // with AUTO_INCREMENT, which replaces a 0
     std::vector<std::pair<std::string, std::string>> renamed_columns = {};
-    bool may_lack_renamed_column = false;  // IF EXISTS
-    bool has_hash_name = false;            // see is_hash_name()
-    bool precedes_takeover = false;        // see position::taken_at
-    bool has_query = false;                // CREATE TABLE ... SELECT, logged without its rows
+    bool has_hash_name = false;      // see is_hash_name()
+    bool precedes_takeover = false;  // see position::taken_at
+    bool has_query = false;          // CREATE TABLE ... SELECT, logged without its rows
     std::vector<std::string> catalog_columns = {};  // of that table; see ddl_follower::resolve()
     std::set<std::string> calls = {};  // of a logged write or query: each name before a parenthesis
 };

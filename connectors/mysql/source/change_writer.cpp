@@ -188,30 +188,37 @@ bool change_writer::precedes_takeover() const {
     return taken_at && author_.precedes(*taken_at);
 }
 
-result<> change_writer::follow_truncate(const statement& parsed) {
-    if (parsed.tables.empty()) return {};
+// In a takeover's backlog, a statement may change a table that was gone before the source listed
+// them.
+result<> change_writer::add_unlisted(const statement& parsed) {
+    if (!parsed.precedes_takeover || parsed.may_be_temporary || parsed.tables.empty()) return {};
+    if (parsed.is != verb::truncate && parsed.is != verb::alter) return {};
     auto& task = with_.task;
-    const auto& name = parsed.tables.front();
-    // The table was gone before the source listed them.
-    if (parsed.precedes_takeover && !parsed.may_be_temporary && task.settings.captures(name) &&
-        task.tables.find(name) == nullptr) {
-        auto added = ddl_.add_unannounced(task.tables.entry(name), true);
-        if (!added) return added;
-        with_.binder.forget_all();
-    }
-    auto* table = task.tables.find(name);
-    if (table != nullptr && parsed.may_be_temporary)
+    auto name = parsed.tables.front();
+    if (auto resolved = ddl_.resolve(name); !resolved) return resolved;
+    if (!task.settings.captures(name) || task.tables.find(name) != nullptr) return {};
+    with_.binder.forget_all();
+    return ddl_.add_unannounced(task.tables.entry(name), true);
+}
+
+void change_writer::follow_truncate(const statement& parsed) {
+    auto* table = parsed.tables.empty() ? nullptr : with_.task.tables.find(parsed.tables.front());
+    if (table == nullptr) return;
+    if (parsed.may_be_temporary)
         with_.events.reload(*table, "or a temporary table of that name was truncated");
-    else if (table != nullptr)
+    else
         write_truncate(*table);
-    return {};
 }
 
 result<> change_writer::follow_ddl(statement parsed) {
     parsed.precedes_takeover = precedes_takeover();
+    if (auto added = add_unlisted(parsed); !added) return added;
     if (auto resolved = ddl_.resolve(parsed); !resolved) return resolved;
     if (parsed.is == verb::rebuild) return ddl_.rebuild(parsed);
-    if (parsed.is == verb::truncate) return follow_truncate(parsed);
+    if (parsed.is == verb::truncate) {
+        follow_truncate(parsed);
+        return {};
+    }
     // The catalog may have lost the column by now, so describe_table() cannot refuse it.
     if (parsed.has_hash_name && with_.task.facts.is_mariadb)
         with_.task.note_doubt("a statement for table " + parsed.tables.front().text() +
@@ -322,8 +329,8 @@ result<> change_writer::adopt(bound_table& table) {
         with_.binder.forget_all();
     } else if (std::ranges::any_of(with_.stream.committed()->ddl, creates_it)) {
         ddl_.hide_copied_columns(*table.state, definition);
-        // An unused rule may name a table that was gone before the source listed them.
-        if (precedes_takeover() && with_.task.has_unused_rule)
+        // The query may have read a table that was gone before the source listed them.
+        if (precedes_takeover() && with_.task.hides_columns())
             with_.events.note_unknown_origin(*table.state, "was created by a query");
     }
     if (table.state->ddl.is_unannounced) ddl_.guess_unannounced_rules(*table.state, definition);

@@ -40,7 +40,8 @@ class change_writer {
     void repair_all();
     void repair_damaged();
     bool precedes_takeover() const;
-    result<> follow_truncate(const statement& parsed);
+    result<> add_unlisted(const statement& parsed);
+    void follow_truncate(const statement& parsed);
     result<> follow_ddl(statement parsed);
     result<> check_keys(const statement& parsed);
     void write_truncate(table_state& table);

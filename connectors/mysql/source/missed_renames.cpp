@@ -59,8 +59,7 @@ void guard_missed_renames(task_state& task, std::span<const catalog_table> captu
         if (table.is_present && !table.rules.hidden_columns.empty()) ruled.push_back(&table);
     }
     // A first start has skipped nothing.
-    const bool reports = !task.tables.all().empty() &&
-                         hides_columns(task.settings.events.columns, task.tables.all());
+    const bool reports = !task.tables.all().empty() && task.hides_columns();
     if (ruled.empty() && !reports && !task.stored.has_unchecked_rules) return;
     std::vector<std::string> changes;
     for (const auto* each : ruled) {

@@ -301,8 +301,6 @@ result<> opening::check_findings() {
     if (reads_columns) {
         task_.rule_problems.clear();
         task_.key_problems.clear();
-        task_.has_unused_rule = std::ranges::any_of(
-            found, [](const auto& each) { return each.unused_rule.has_value(); });
     }
     // A takeover would not follow the tables that the grants hide, although their topics have rows.
     const bool is_takeover = !has_no_position && !starts_over_ && !task_.stored.has_surveyed;

@@ -1,6 +1,10 @@
 #include "connectors/mysql/source/pattern_scope.hpp"
 
 #include <algorithm>
+#include <map>
+#include <ranges>
+
+#include "base/text/unicode_case.hpp"
 
 namespace weir::connectors::mysql {
 namespace {
@@ -95,6 +99,20 @@ bool is_literal_name(const std::string& part) {
 table_name parts_of(const connect::cdc::table_filter::entry& entry) {
     const auto all = alternative_parts(entry);
     return all.size() == 1 ? all.front() : table_name{"*", "*"};
+}
+
+bool may_match_database(const connect::cdc::table_filter& filter, const std::string& database) {
+    const auto may_match = [&](const table_name& parts) {
+        return !is_literal_name(parts.database) ||
+               base::equals_in_any_case(parts.database, database);
+    };
+    std::map<bool, bool> lists;  // of databases, and of tables; both must match
+    for (const auto& each : filter.entries()) {
+        if (each.exclude && each.of_schema && each.matches(database, "")) return false;
+        if (!each.exclude)
+            lists[each.of_schema] |= std::ranges::any_of(alternative_parts(each), may_match);
+    }
+    return std::ranges::all_of(std::views::values(lists), std::identity());
 }
 
 std::string database_prefix(const connect::cdc::table_filter::entry& entry) {

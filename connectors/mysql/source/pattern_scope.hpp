@@ -16,6 +16,9 @@ bool is_literal_name(const std::string& part);
 // The pattern's parts for the database and the table. In a database's part, * is any text.
 table_name parts_of(const connect::cdc::table_filter::entry& entry);
 
+// False only if the filter surely matches no table of the database.
+bool may_match_database(const connect::cdc::table_filter& filter, const std::string& database);
+
 // The database that Debezium's users mostly mean by an expression such as shop.*, which also
 // matches longer names. Empty for other patterns.
 std::string database_prefix(const connect::cdc::table_filter::entry& entry);

@@ -300,19 +300,27 @@ rule_marks rules_in(const tree& json) {
 }
 
 mask_marks masks_in(const tree& json) {
-    return {.steps = texts_of(json["steps"]),
-            .renamed_columns = texts_of(json["renamed_columns"]),
-            .has_former_name = json["former_name"].is_true(),
-            .is_unread = json["unread"].is_true(),
-            .header = std::string(json["header"].string())};
+    mask_marks out = {.steps = texts_of(json["steps"]),
+                      .renamed_columns = texts_of(json["renamed_columns"]),
+                      .has_former_name = json["former_name"].is_true(),
+                      .is_unread = json["unread"].is_true(),
+                      .header = std::string(json["header"].string())};
+    for (const auto& [name, each] : json["renamed_values"].members())
+        out.renamed_values[name] = {std::string(each["origin"].string()),
+                                    number_of<std::uint32_t>(each["characters"])};
+    return out;
 }
 
 tree json_of(const mask_marks& masks) {
+    auto values = tree::object();
+    for (const auto& [name, each] : masks.renamed_values)
+        values.set(name, tree::object({{"origin", each.origin}, {"characters", each.characters}}));
     return tree::object({{"steps", tree::array_of(masks.steps)},
                          {"renamed_columns", tree::array_of(masks.renamed_columns)},
                          {"former_name", masks.has_former_name},
                          {"unread", masks.is_unread},
-                         {"header", masks.header}});
+                         {"header", masks.header},
+                         {"renamed_values", std::move(values)}});
 }
 
 topic_state topic_in(const tree& json) {

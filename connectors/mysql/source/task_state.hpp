@@ -11,6 +11,7 @@
 #include "connectors/mysql/source/dialect.hpp"
 #include "connectors/mysql/source/options.hpp"
 #include "connectors/mysql/source/position.hpp"
+#include "connectors/mysql/tables/hidden_columns.hpp"
 #include "connectors/mysql/tables/table_book.hpp"
 
 namespace weir::connectors::mysql {
@@ -45,8 +46,7 @@ struct task_state {
     std::string grant_problem = {};           // the user may read no table of a pattern
     std::vector<std::string> grants = {};     // before `listed_tables` was read
     std::set<table_name> listed_tables = {};  // the captured ones, when connecting
-    bool has_unused_rule = false;  // in the catalog, even if it has matched a former name
-    bool may_hide_tables = false;  // by the grants, or by a filter of the binlog
+    bool may_hide_tables = false;             // by the grants, or by a filter of the binlog
 
     event_origin origin = {};
     std::unique_ptr<cdc::event_writer> writer = {};
@@ -71,6 +71,9 @@ struct task_state {
             stored.doubt.append(stored.doubt.empty() ? "" : "; also, ").append(text);
         else if (!stored.doubt.ends_with(more))
             stored.doubt += more;
+    }
+    bool hides_columns() const {
+        return mysql::hides_columns(settings.events.columns, tables.all());
     }
     binlog_place statement_place() const { return {file_number(origin.file), origin.offset}; }
     cdc::change_place place() const { return {.at = lsn_of(statement_place()), .now_us = now_us}; }

@@ -11,6 +11,7 @@
 #include "connectors/mysql/tables/definition.hpp"
 #include "connectors/mysql/tables/hidden_columns.hpp"
 #include "connectors/mysql/tables/key_effects.hpp"
+#include "connectors/mysql/tables/renamed_values.hpp"
 #include "connectors/mysql/tables/takeover_backlog.hpp"
 
 namespace weir::connectors::mysql {
@@ -110,6 +111,16 @@ bool has_followed_rules(const table_state& table) {
            !table.rules.hidden_columns.empty();
 }
 
+// A table outside the capture has hidden values too, if it has left it or is a copy.
+bool may_have_hidden_column(const table_state& table, const std::string& name) {
+    if (table.is_present) return may_have_column(table, name);
+    if (table.is_dropped || !has_followed_rules(table)) return false;
+    const auto hidden = std::views::keys(table.rules.hidden_columns);
+    // A rule for the whole table would match the columns of any query.
+    const bool hides_all = !hidden.empty() && table.rules.clear_columns.empty();
+    return !hides_all || base::contains_in_any_case(hidden, name);
+}
+
 // Whether the source has seen neither the table's CREATE nor its columns.
 bool has_unknown_origin(const table_state* table) {
     return table == nullptr || table->id == 0 || !table->is_present || table->ddl.is_unannounced;
@@ -149,17 +160,11 @@ result<std::string> ddl_follower::lower_case(const std::string& name) const {
 }
 
 result<> ddl_follower::resolve(table_name& name) const {
-    const auto mode = task_.facts.variable("lower_case_table_names");
-    if (mode == "1") {
-        for (auto* part : {&name.database, &name.table}) {
-            auto lower = lower_case(*part);
-            if (!lower) return pass(lower);
-            *part = std::move(*lower);
-        }
-    } else if (mode == "2") {
-        for (const auto& [known, table] : task_.tables.all()) {
-            if (base::equals_ignoring_case(known.text(), name.text())) name = known;
-        }
+    if (task_.facts.variable("lower_case_table_names") != "1") return {};
+    for (auto* part : {&name.database, &name.table}) {
+        auto lower = lower_case(*part);
+        if (!lower) return pass(lower);
+        *part = std::move(*lower);
     }
     return {};
 }
@@ -230,9 +235,7 @@ result<> ddl_follower::complete_effects(statement& parsed) const {
     const auto key = key_of(*table);
     const auto effect = effect_on_generated_columns(*task_.server, *table, key, parsed);
     if (!effect) return pass(effect);
-    // Without a definition, the generated column may be a part of the key.
-    parsed.may_change_key |=
-        *effect != row_effect::none && !table->definition && task_.stored.taken_at;
+    parsed.may_change_key |= *effect != row_effect::none && has_unknown_key(task_, *table);
     parsed.effect = std::max({parsed.effect, *effect, effect_of_unique_index(*table, key, parsed)});
     if (auto done = suspect_new_key(task_, *table, parsed); !done) return done;
     if (shadowed == nullptr) return {};
@@ -265,12 +268,10 @@ result<> ddl_follower::resolve(statement& parsed) const {
     if (auto done = add_catalog_columns(parsed); !done) return done;
     if (auto done = complete_effects(parsed); !done) return done;
     if (parsed.is != verb::drop_database) return {};
-    const bool ignores_case = task_.facts.variable("lower_case_table_names") != "0";
-    const auto database = ignores_case ? lower_case(parsed.name) : parsed.name;
-    if (!database) return pass(database);
-    for (const auto& [name, table] : task_.tables.all()) {
-        if ((ignores_case ? base::lower(name.database) : name.database) == *database)
-            parsed.tables.push_back(name);
+    table_name database = {parsed.name, ""};
+    if (auto done = resolve(database); !done) return done;
+    for (const auto& name : std::views::keys(task_.tables.all())) {
+        if (name.database == database.database) parsed.tables.push_back(name);
     }
     return {};
 }
@@ -303,7 +304,7 @@ result<> ddl_follower::rebuild(const statement& parsed) {
         const auto effect =
             effect_on_generated_columns(*task_.server, *table, key_of(*table), parsed);
         if (!effect) return pass(effect);
-        const bool may_be_key = !table->definition && task_.stored.taken_at;
+        const bool may_be_key = has_unknown_key(task_, *table);
         if (*effect != row_effect::none)
             events_.repair(*table, may_be_key ? row_effect::replaces_rows : *effect, "was rebuilt");
         if (parsed.effect == row_effect::none) continue;
@@ -367,11 +368,8 @@ void ddl_follower::hide_copied_columns(table_state& table, const table_definitio
     if (!task_.settings.has_column_rules()) return;
     const auto& rules = task_.settings.events.columns;
     for (const auto& [name, former] : task_.tables.all()) {
-        // A table that has left the capture still has its hidden values.
-        if (!former.is_present && (former.is_dropped || former.rules.hidden_columns.empty()))
-            continue;
         for (const auto& each : definition.columns) {
-            if (!may_have_column(former, each.name) ||
+            if (!may_have_hidden_column(former, each.name) ||
                 shown_of(rules, former, each.name) >= shown_of(rules, table, each.name))
                 continue;
             inherit_names(former, table);
@@ -386,30 +384,17 @@ void ddl_follower::hide_copied_columns(table_state& table, const table_definitio
 
 // A new table may be the restored copy of another one, or may only have the name of such a copy.
 void ddl_follower::note_kept_rules(const table_state& table) {
-    if (!has_own_rules(table)) return;
     // A column that was hidden until now is expected to stay so.
     const auto hidden = std::views::keys(table.rules.hidden_columns);
     for (const auto& each : std::views::keys(table.rules.column_aliases)) {
         if (!base::contains_in_any_case(hidden, each)) note_reused_name(task_, table, each);
     }
+    if (!has_own_rules(table)) return;
     for (const auto& each : table.rules.table_aliases) {
         if (task_.tables.find(each) == nullptr) continue;
         task_.note_doubt("the new table " + table.name.text() + " gets the column rules of " +
                          each.text() + ", because an earlier table of its name had them");
     }
-}
-
-// The user expects a rule to hide a column's values, also those from before it got the rule's name.
-void ddl_follower::note_clear_values(const table_state& table, const std::string& column,
-                                     const cdc::column_name& renamed) {
-    const auto& rules = task_.settings.events.columns;
-    const table_state next = {.name = {renamed.schema, renamed.table}};
-    if (!table.topic.has_any_records()) return;
-    if (shown_of(rules, table, column) <= shown_of(rules, next, renamed.column)) return;
-    task_.note_doubt(
-        "a rule hides " + next.name.text() + "." + renamed.column +
-        ", but earlier records have its values in clear as " + table.name.text() + "." + column +
-        "; to remove them, delete that topic, and reset the source and then the topic's readers");
 }
 
 void ddl_follower::vacate(const table_name& name, std::string_view cause) {
@@ -468,6 +453,7 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
         table.ddl.is_unannounced =
             parsed.model && parsed.precedes_takeover && has_unknown_origin(model);
         table.rules.hidden_columns.clear();
+        table.masks.renamed_values.clear();
         if (model != nullptr) keep_rules(*model, name);
     } else if (model != nullptr && model != &table && may_have_created &&
                task_.settings.has_column_rules()) {
@@ -476,7 +462,7 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
     }
     if (parsed.has_query) {
         hide_copied_columns(table, possible_columns(task_, parsed));
-        if (hides_columns(task_.settings.events.columns, task_.tables.all()))
+        if (task_.hides_columns())
             events_.note_unknown_origin(table, "was created by a logged query");
     }
     if (table.ddl.may_be_renamed)
@@ -491,16 +477,11 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
     auto* table = task_.tables.find(name);
     auto* shadowed = task_.tables.find_shadowed(name);
     if (auto* captured = shadowed != nullptr ? shadowed : table) {
-        const auto& next = parsed.renames.empty() ? captured->name : parsed.renames.front().second;
-        for (const auto& [former, now] : parsed.renamed_columns) {
-            if (!parsed.may_lack_renamed_column || shadowed != nullptr ||
-                may_have_column(*captured, former))
-                note_clear_values(*captured, former, {next.database, next.table, now});
-        }
         events_.kept().check_column_renames(*captured, parsed);
         events_.masks().note_alter(*captured, parsed);
         note_reused_names(task_, *captured, parsed);
     }
+    follow_renamed_values(task_, name, parsed);
     // pt-online-schema-change creates its table without LIKE.
     if (const auto* known = task_.tables.find_known(name);
         shadowed != nullptr && (known == nullptr || !has_followed_rules(*known)))
@@ -533,6 +514,7 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
     if (const auto* model = parsed.model ? task_.tables.find_known(*parsed.model) : nullptr;
         model != nullptr && task_.settings.has_column_rules())
         inherit_names(*model, *table);
+    report_renamed_values(task_, *table);
     table->ddl.types = types_after(declared_types_of(*table), parsed, *table);
     follow_column_names(*table, parsed);
     // The table may now get rows that do not fit a shadow that was created earlier.
@@ -581,6 +563,7 @@ void ddl_follower::rename(const statement& parsed) {
     }
     for (const auto& [name, former] : moved) {
         take_name(name, former);
+        pass_renamed_values(task_, former, name);
         auto* table = task_.tables.find(name);
         if (table != nullptr && parsed.precedes_takeover && task_.settings.captures(former.name))
             table->ddl.is_unannounced |= has_unknown_origin(&former);
@@ -593,7 +576,7 @@ void ddl_follower::check_origin(table_state& table, const table_state& former,
                                 std::vector<std::string> expected) {
     if (task_.settings.captures(former.name)) {
         table.ddl.expected_columns = former.ddl.expected_columns;
-    } else if (hides_columns(task_.settings.events.columns, task_.tables.all())) {
+    } else if (task_.hides_columns()) {
         if (has_own_rules(former)) {
             std::ranges::copy(std::views::keys(former.rules.hidden_columns),
                               std::back_inserter(expected));
@@ -619,8 +602,6 @@ void ddl_follower::check_exclusion(const table_state& table, const table_name& f
 
 void ddl_follower::take_name(const table_name& name, const table_state& former) {
     if (!task_.settings.captures(name)) return keep_rules(former, name);
-    for (const auto& each : former.definition.value_or(table_definition()).columns)
-        note_clear_values(former, each.name, {name.database, name.table, each.name});
     auto& table = task_.tables.entry(name);
     if (table.is_present && former.name == name) return note_altered(table, row_effect::none, "");
     auto expected = followed_columns(table);

@@ -41,8 +41,6 @@ class ddl_follower {
     void take_name(const table_name& name, const table_state& former);
     void keep_rules(const table_state& former, const table_name& name);
     void note_kept_rules(const table_state& table);
-    void note_clear_values(const table_state& table, const std::string& column,
-                           const cdc::column_name& renamed);
     void vacate(const table_name& name, std::string_view cause);
     void note_altered(table_state& table, row_effect effect, const std::string& reason);
 

@@ -68,13 +68,23 @@ struct rule_marks {
     std::vector<std::string> clear_columns = {};
 };
 
-// Where copies may keep clear values if an edit hides a column.
+// What earlier records have of a column.
+struct shown_column {
+    std::string origin;            // database.table.column
+    std::uint32_t characters = 0;  // see shown_characters()
+
+    bool operator==(const shown_column&) const = default;
+};
+using shown_columns = std::map<std::string, shown_column>;  // by the present names in lower case
+
+// Where copies may keep clear values if an edit or a rename hides a column.
 struct mask_marks {
     std::vector<std::string> steps = {};            // those of `smt` that hide or omit fields
     std::vector<std::string> renamed_columns = {};  // earlier records have them under other names
     bool has_former_name = false;                   // the same for the table
     bool is_unread = false;                         // the read after such an edit has not ended
     std::string header = {};                        // the value of the next data::masked_header
+    shown_columns renamed_values = {};              // only while there are column rules
 
     bool operator==(const mask_marks&) const = default;
 };
@@ -191,7 +201,8 @@ struct table_state {
     bool is_needed() const {
         return is_present || topic.has_any_records() || topic.definition_count > 0 ||
                !rules.hidden_columns.empty() || !rules.table_aliases.empty() ||
-               !rules.column_aliases.empty() || !foreign_keys.empty();
+               !rules.column_aliases.empty() || !masks.renamed_values.empty() ||
+               !foreign_keys.empty();
     }
 };
 

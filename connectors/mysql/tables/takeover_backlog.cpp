@@ -6,6 +6,7 @@
 #include <set>
 
 #include "connectors/mysql/server/catalog.hpp"
+#include "connectors/mysql/source/pattern_scope.hpp"
 
 namespace weir::connectors::mysql {
 namespace {
@@ -45,6 +46,37 @@ void report_unread_drops(task_state& task, const statement& parsed) {
     }
 }
 
+// The source has not seen the tables that a database had before its drop.
+void report_dropped_database(task_state& task, const statement& parsed) {
+    if (parsed.is != verb::drop_database || !may_match_database(task.settings.tables, parsed.name))
+        return;
+    task.note_doubt("the new offset is followed by the drop of database " + parsed.name +
+                    ", so a later table may join the rows of a dropped one; delete the topics of "
+                    "its tables");
+}
+
+// The source may know neither the columns that such a statement moves, nor their earlier names.
+void report_moved_columns(task_state& task, const statement& parsed) {
+    auto names = parsed.tables;
+    if (parsed.model) names.push_back(*parsed.model);
+    for (const auto& [former, name] : parsed.renames)
+        names.insert(names.end(), {former, name});
+    const bool moves_columns = !parsed.renames.empty() || !parsed.renamed_columns.empty() ||
+                               parsed.model || (parsed.is == verb::alter && names.size() == 2);
+    if (!moves_columns || !task.hides_columns()) return;
+    const auto is_unknown = [&](const table_name& name) {
+        if (parsed.precedes_takeover) return task.settings.captures(name);
+        const auto* table = task.tables.find(name);
+        return table != nullptr && table->topic.has_records && has_unknown_key(task, *table);
+    };
+    const auto captured = std::ranges::find_if(names, is_unknown);
+    if (captured == names.end()) return;
+    task.note_doubt("the new offset is followed by DDL that renames or copies table " +
+                    captured->text() +
+                    " or a column of it, so records may have hidden values in clear; check the "
+                    "column rules");
+}
+
 // Gives a state to each table that is gone but may pass its column rules on.
 void add_unlisted_tables(task_state& task, const statement& parsed) {
     if (!task.settings.has_column_rules()) return;
@@ -78,6 +110,10 @@ void note_vacated_names(task_state& task, table_events& events, const statement&
 
 }  // namespace
 
+bool has_unknown_key(const task_state& task, const table_state& table) {
+    return task.stored.taken_at && !table.definition;
+}
+
 result<> suspect_new_key(task_state& task, table_state& table, statement& parsed) {
     if (!table.topic.has_records) return {};
     if (table.definition) {
@@ -87,7 +123,7 @@ result<> suspect_new_key(task_state& task, table_state& table, statement& parsed
     }
     const bool drops_column = !parsed.dropped_columns.empty();
     // MySQL takes a dropped column out of the key. MariaDB refuses to drop a part of it.
-    if (task.stored.taken_at)
+    if (has_unknown_key(task, table))
         parsed.may_change_key |= (drops_column && !task.facts.is_mariadb) || parsed.converts_text ||
                                  removes_chosen_key(task, table.name, parsed);
     const bool may_change_index = parsed.adds_unique_index || parsed.drops_index || drops_column ||
@@ -126,8 +162,10 @@ void prepare_renames(task_state& task, const statement& parsed) {
 }
 
 void prepare_tables(task_state& task, table_events& events, const statement& parsed) {
+    report_moved_columns(task, parsed);
     if (!parsed.precedes_takeover) return;
     report_unread_drops(task, parsed);
+    report_dropped_database(task, parsed);
     add_unlisted_tables(task, parsed);
     note_vacated_names(task, events, parsed);
 }

@@ -26,6 +26,23 @@ TEST(mysql_pattern_scope, a_star_may_match_nothing) {
     EXPECT_EQ(scope_of("shop?.*", glob), "X.X");
 }
 
+TEST(mysql_pattern_scope, a_database_must_pass_both_lists) {
+    connect::cdc::table_filter filter;
+    const auto add = [&](const std::string& text, bool of_schema, bool exclude) {
+        filter.add(
+            {*connect::cdc::name_pattern::compile(text, pattern_language::regular_expression),
+             of_schema, exclude});
+    };
+    EXPECT_TRUE(may_match_database(filter, "logs"));
+    add("logs", true, true);
+    add(".*\\.ord.*", false, false);
+    EXPECT_FALSE(may_match_database(filter, "logs"));
+    EXPECT_TRUE(may_match_database(filter, "stock"));
+    add("shop|crm", true, false);
+    EXPECT_FALSE(may_match_database(filter, "stock"));
+    EXPECT_TRUE(may_match_database(filter, "CRM"));
+}
+
 TEST(mysql_pattern_scope, an_expression_for_databases_has_no_table) {
     constexpr auto expression = pattern_language::regular_expression;
     EXPECT_EQ(scope_of("shop", expression, true), "shop.X");
