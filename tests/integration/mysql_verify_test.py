@@ -112,6 +112,23 @@ def cutover_names_what_postgres_does_differently(shop):
 
 
 @full_scenario
+def cutover_keeps_the_meaning_of_times_steps_and_actions(shop):
+    shop.use_own_server("--auto-increment-increment=2")
+    shop.source("""create table p(id int auto_increment primary key); insert into p values (1);
+        create table t(id int primary key, at timestamp(6) default current_timestamp(6), p int,
+            foreign key (p) references p(id) on delete set default);
+        insert into t(id, p) values (1, 1)""")
+    assert shop.source("delete ignore from p; select count(*) from p") == [(1,)]
+    shop.start_copy("p")
+    text = verb(shop, "cutover", 0)
+    assert "in steps of 2" in text and "FOREIGN KEY" in text, text
+    assert "DELETE SET DEFAULT" not in text and "differs" not in verb(shop, "cutover", 0), text
+    shop.target("begin; insert into shop.t(id) values (2)")
+    shop.target("insert into shop.t(id) values (3); commit")
+    assert shop.target("select count(distinct at) from shop.t where id > 1") == [(2,)]
+
+
+@full_scenario
 def cutover_names_columns_that_the_copy_treats_differently(shop):
     exact = "utf8mb4_nopad_bin" if shop.server.is_mariadb else "utf8mb4_0900_bin"
     shop.source(f"""create table t(id int primary key, n int unsigned, z int(4) zerofill,

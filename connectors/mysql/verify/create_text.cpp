@@ -242,7 +242,8 @@ class create_reader {
             std::string action;
             while (tokens_.is("cascade set null default restrict no action"))
                 action += (action.empty() ? "" : " ") + base::upper(tokens_.take().text);
-            out.set(event, action);
+            // InnoDB refuses the parent's change instead.
+            if (action != "SET DEFAULT") out.set(event, action);
         }
         foreign_keys_.push_back(std::move(out));
     }

@@ -202,6 +202,13 @@ result<base::json::value> survey_server(session& server, const connection_settin
     if (server.is_mariadb())
         remarks.push_back(
             "the source cuts off the digits of a second that a column lacks; Postgres rounds");
+    const auto step = server.query("SELECT @@global.auto_increment_increment");
+    if (!step) return pass(step);
+    if (step->front()[0] != "1")
+        remarks.push_back("the source counts AUTO_INCREMENT columns in steps of " +
+                          step->front()[0] +
+                          ", and the copy in steps of 1; if other servers use the numbers between, "
+                          "alter the copy's sequences");
     const auto is_cluster = has_several_writable_nodes(server);
     if (!is_cluster) return pass(is_cluster);
     if (*is_cluster)

@@ -23,11 +23,11 @@ class type_pair {
         // The output of xml lacks its declaration, which only the cast shows.
         if (is(source_, "xml") && (is(copy_, "xml") || copy_.category == 'S')) return "@::text";
         if (source_.type == copy_.type || both("int2 int4 int8 oid")) return unchanged;
+        // Only in Postgres is hexadecimal the text of bytes.
+        if (source_.is_foreign && is(source_, "bytea") && !is(copy_, "bytea")) return std::nullopt;
         // The cast removes the spaces at the end only from the copy, which has lost them.
         if (is(copy_, "bpchar") && !is(source_, "bpchar")) return "@::text";
         if (either("bpchar")) return "rtrim(@::text)";
-        // Only in Postgres is hexadecimal the text of bytes.
-        if (source_.is_foreign && is(source_, "bytea") && !is(copy_, "bytea")) return std::nullopt;
         if (copy_.category == 'S') return unchanged;
         // A real shows as 0.1 too, but is not equal to it.
         if (is(source_, "float8") && is(copy_, "float4")) return "@::float8";

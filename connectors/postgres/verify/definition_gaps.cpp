@@ -27,11 +27,13 @@ std::string column_list(const std::vector<std::string>& names) {
     return "(" + base::join(names, ", ", connection::identifier) + ")";
 }
 
-// Postgres would round the time to the column's precision, and so could store a later one.
+// Postgres would round the time to the column's precision, and so could store a later one. Its
+// CURRENT_TIMESTAMP is the start of the transaction, but MySQL's is that of the statement.
 std::string current_time_sql(std::string_view type) {
-    if (type.starts_with("timestamp(0)")) return "date_trunc('second', CURRENT_TIMESTAMP)";
-    if (type.starts_with("timestamp(3)")) return "date_trunc('milliseconds', CURRENT_TIMESTAMP)";
-    return "CURRENT_TIMESTAMP";
+    if (type.starts_with("timestamp(0)")) return "date_trunc('second', statement_timestamp())";
+    if (type.starts_with("timestamp(3)"))
+        return "date_trunc('milliseconds', statement_timestamp())";
+    return "statement_timestamp()";
 }
 
 std::string without_modifier(std::string type) {
@@ -132,8 +134,7 @@ bool rounds_writes(const target_column& column, const std::string& type) {
 // As in pg_constraint. MySQL does not tell RESTRICT from NO ACTION.
 char action_letter(std::string_view action) {
     if (action == "CASCADE") return 'c';
-    if (action == "SET NULL") return 'n';
-    return action == "SET DEFAULT" ? 'd' : 'a';
+    return action == "SET NULL" ? 'n' : 'a';
 }
 
 class gap_finder {
