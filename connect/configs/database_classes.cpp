@@ -67,6 +67,10 @@ constexpr key_rule debezium_binlog[] = {
     choose("snapshot.mode", "snapshot.mode",
            "schema_only=no_data|schema_only_recovery=no_data|recovery=no_data")
         .when("snapshot.mode=schema_only|*recovery"),
+    keep("snapshot.mode")
+        .when("snapshot.mode=never")
+        .noting("without an offset, the source starts at the end of the binlog, and not at its "
+                "beginning"),
     copy("database.server.name", "topic.prefix").when(debezium_1),
     copy("database.whitelist", "database.include.list").when(debezium_1),
     copy("database.blacklist", "database.exclude.list").when(debezium_1),

@@ -71,6 +71,9 @@ def configurations():
         assert source["type"] == "mysql" and source["snapshot.mode"] == "no_data", text
         assert "slot" not in text and "only the changes after its start" in text, text
         assert "years below 100" in text, text
+        text = imported({**usual, "snapshot.mode": "never"}, directory)
+        assert "not at its beginning" in text, text
+        assert tomllib.loads(text)["source"]["a"]["snapshot.mode"] == "never", text
         former = {**usual, "connector.class": MYSQL, "database.server.name": "old",
                   "table.whitelist": "shop.t", "database.history.kafka.topic": "ddl"}
         del former["topic.prefix"]

@@ -337,4 +337,21 @@ def a_recreated_tables_mask_reports_the_rows_of_a_sink(shop):
                "the sink reports its rows")
 
 
+@scenario
+def skipped_operations_apply_to_each_part_of_a_key_change(shop):
+    shop.source("create table t(id int primary key); insert into t values (1)")
+    for number, skipped in enumerate("dc", 2):
+        shop.capture = {"format": "debezium", "skipped.operations": skipped,
+                        "snapshot.mode": "no_data"}
+        shop.run()
+        shop.until(lambda: "streaming from" in shop.weir.log(), "the source has a position")
+        shop.source(f"update t set id = {number}")
+        shop.settle()
+        if skipped == "d":
+            shop.weir.stop()
+    found = [(each["op"], (each["after"] or each["before"])["id"]) for each in shop.events("t")]
+    assert found == [("c", 2), ("d", 2)], found
+    shop.reports("shop.t has had changes that skipped.operations left out")
+
+
 main()

@@ -243,4 +243,18 @@ def the_position_keeps_a_pause_but_not_a_former_hidden_key(shop):
     assert paused and not any(each["after"] for each in paused), paused
 
 
+@scenario
+def a_signal_during_a_pause_waits_for_its_end(shop):
+    shop.source(ITEMS + SIGNALS + "create table big like items")
+    shop.capture = {"signal.data.collection": "shop.signals"}
+    data = json.dumps({"data-collections": ["shop.big"]})
+    shop.after_backlog(f"""insert into signals values ('a', 'execute-snapshot', '{data}'),
+        ('b', 'pause-snapshot', null), ('c', 'log', '{{"message": "paused at {{}}"}}');"""
+                       + signal("d", "n = 20"), "items")
+    assert "shop.items was requested; it waits" in shop.weir.log()
+    assert "paused at binlog.0" in shop.weir.log() and shop.ids("items") == [1, 2, 3]
+    shop.source("insert into signals values ('e', 'resume-snapshot', null)")
+    shop.until(lambda: shop.ids("items") == [1, 2, 3, 2], "the request is read")
+
+
 main()

@@ -48,7 +48,8 @@ struct event_options {
     bool avro_keys = false;
     bool avro_values = false;
     bool tombstones = true;
-    std::string skipped = "t";  // skipped.operations: letters of c u d t m
+    std::string skipped = "t";          // skipped.operations: letters of c u d t m
+    bool skips_in_key_changes = false;  // `skipped` also applies to their delete and insert
     bool skip_unchanged = false;
     bool transaction_metadata = false;
     std::string transaction_topic;  // full names

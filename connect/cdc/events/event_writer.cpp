@@ -436,12 +436,19 @@ class event_writer::state {
         records_.back().value.schema = table_->schema_marking(images);
     }
 
+    // Returns whether the options leave out this part of a key change, and notes that.
+    bool skip_part(char op) {
+        if (!options_.skips_in_key_changes || !options_.skipped.contains(op)) return false;
+        activities_.of(*relation_).skipped |= operation_bit(op);
+        return true;
+    }
+
     // Another key is another record: the one with the key before is deleted.
     void write_move(const row_values& before, bool is_key_only, const row_values& after) {
         const auto begin = records_.size();
-        write(operation::remove, &before, is_key_only, nullptr);
+        if (!skip_part('d')) write(operation::remove, &before, is_key_only, nullptr);
         const auto end = records_.size();
-        write(operation::create, nullptr, false, &after);
+        if (!skip_part('c')) write(operation::create, nullptr, false, &after);
         const auto headers = memory_.take_array<weir_header>(2);
         headers[0] = {sdk::text("__debezium.newkey"), *after.key};
         headers[1] = {sdk::text("__debezium.oldkey"), *before.key};

@@ -424,7 +424,9 @@ void change_writer::write_captured_row(table_state& table, std::span<const cdc::
     with_.events.before_row(table, rows_.after());
     if (rows_.flaws().is_any()) with_.events.note_flaws(table, rows_.flaws());
     if (!std::exchange(table.topic.has_changes, true)) with_.task.tables.note_change(table);
-    if (!rows_.after().empty()) place_.masked = table.masks.header;
+    // Sinks read the header only on a row, and the options may skip the insert of a key change.
+    if (!rows_.after().empty() && !with_.task.settings.events.skipped.contains('c'))
+        place_.masked = table.masks.header;
     const bool is_written = write_change(
         {.op = event_.op,
          .of = table_->relation.get(),

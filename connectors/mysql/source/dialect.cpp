@@ -81,6 +81,7 @@ cdc::codec mysql_dialect::native_codec(const cdc::column& of, const cdc::codec_t
 std::unique_ptr<cdc::event_writer> make_writer(const source_settings& settings, bool is_mariadb,
                                                std::string key_salt, const event_origin& origin) {
     auto events = settings.events;
+    events.skips_in_key_changes = events.format != cdc::event_format::exact;
     if (settings.distinct_keys && !events.columns.hiding().empty())
         events.key_hash = {.is = cdc::column_change::kind::hash,
                            .algorithm = "SHA-256",

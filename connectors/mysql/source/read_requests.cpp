@@ -127,7 +127,10 @@ sdk::outcome read_requests::perform_signal(std::string_view json) {
     const auto signal = cdc::parse_signal(json);
     if (!signal) return invalid_request(signal.error());
     const auto prefix = cdc::signal_label(json) + ": ";
-    if (!signal->message.empty()) task_.host.info(prefix + signal->message);
+    auto message = signal->message;
+    if (const auto at = message.find("{}"); at != message.npos)
+        message.replace(at, 2, task_.origin.file + ":" + std::to_string(task_.origin.offset));
+    if (!message.empty()) task_.host.info(prefix + message);
     if (!signal->action) return sdk::ok();
     const auto tables = list_tables();
     const auto chosen = match_signal(*signal, tables.names);
@@ -149,18 +152,23 @@ sdk::outcome read_requests::perform_signal(std::string_view json) {
             task_.host.warn(prefix + "it applies to no requested back-fill, so it has no effect");
         return sdk::ok();
     }
+    const bool blocks = signal->action == cdc::queue_action::read_blocking;
+    const bool waits = !blocks && std::ranges::any_of(tables.states, [](const auto* each) {
+        return std::ranges::count(each->reads, read_kind::paused, &pending_read::kind) > 0;
+    });
     // As in Debezium, a table that cannot be read does not affect the others.
     for (std::size_t index = 0; index < chosen->indexes.size(); ++index) {
         auto& table = *tables.states[chosen->indexes[index]];
-        auto read = plan_read(
-            table, chosen->conditions[index],
-            signal->action == cdc::queue_action::read_blocking || !signal->surrogate_key.empty());
+        auto read =
+            plan_read(table, chosen->conditions[index], blocks || !signal->surrogate_key.empty());
         if (!read) {
             task_.host.warn(prefix + read.error());
             continue;
         }
+        if (waits) read->kind = read_kind::paused;
         task_.tables.add_read(table, std::move(*read));
-        task_.host.info(prefix + "a back-fill of " + table.name.text() + " was requested");
+        task_.host.info(prefix + "a back-fill of " + table.name.text() + " was requested" +
+                        (waits ? "; it waits until the paused ones are resumed" : ""));
     }
     return sdk::ok();
 }
