@@ -168,26 +168,6 @@ def a_mask_follows_a_partition_that_becomes_a_table(shop):
 
 
 @scenario
-def a_clear_column_that_takes_the_rules_name_is_a_problem(shop):
-    start_masked(shop)
-    shop.source("""alter table users add next varchar(40); update users set next = email;
-        alter table users drop email, rename column next to email""")
-    shop.reports("a rule hides shop.users.email", "in clear as shop.users.next")
-
-
-@scenario
-def a_clear_table_that_takes_the_rules_name_is_a_problem(shop):
-    start_masked(shop)
-    shop.source("""create table next(id int primary key, email varchar(40));
-        insert into next select * from users; drop table users; rename table next to users""")
-    shop.reports("a rule hides shop.users.email", "in clear as shop.next.email")
-    shop.source("""create table other(id int primary key, mail varchar(40));
-        insert into other values (1, 'private-1'); drop table users;
-        alter table other rename column mail to email, rename to users""")
-    shop.reports("in clear as shop.next.email", "in clear as shop.other.mail")
-
-
-@scenario
 @only_on("mariadb")
 def a_mask_follows_a_table_that_is_named_with_a_leading_dot(shop):
     start_masked(shop)
@@ -617,51 +597,6 @@ def whole_values_stay_a_problem_if_their_table_is_dropped(shop):
 def whole_values_stay_a_problem_if_their_table_is_replaced(shop):
     leaks_while_binary(shop, """create table _users_ghk(id int primary key, email text);
         rename table users to _users_del, _users_ghk to users""")
-
-
-@scenario
-def several_renames_in_a_backlog_bring_values_under_a_rule(shop):
-    tables = "first", "second", "third"
-    shop.source(";".join(f"""create table {each}(id int primary key, mail text);
-        insert into {each} values (1, 'private-1')""" for each in tables))
-    start_masked(shop, **{"columns.mask": ["shop.users*.email"]})
-    shop.equal(*tables)
-    shop.weir.stop()
-    shop.source("""alter table first rename column mail to email; rename table first to users1;
-        rename table second to users2; alter table users2 rename column mail to email;
-        rename table third to next; alter table next rename column mail to email;
-        rename table next to users3""")
-    shop.run()
-    shop.reports(*(f"in clear as shop.{each}.mail" for each in tables))
-
-
-@scenario
-def a_rule_for_a_whole_table_spares_the_copy_of_another(shop):
-    shop.source("create table secrets(word text); create table stock(n int); "
-                "insert into stock values (1)")
-    start_masked(shop, **{"columns.mask": ["shop.users.email", "shop.secrets.*"]})
-    shop.source("""create table _secrets_gho like secrets;
-        rename table secrets to _secrets_del, _secrets_gho to secrets; drop table secrets""")
-    shop.source("create table report select n from stock")
-    shop.equal("report")
-
-
-@scenario
-def a_rename_under_an_inherited_rule_is_a_problem(shop):
-    shop.source("""create table plain(id int primary key, n int); insert into plain values (1, 1);
-        create table staging(id int primary key, contact text);
-        insert into staging values (1, 'a');
-        create table users0(id int primary key, pin int)""")
-    start_masked(shop, **{"columns.mask": ["shop.*.email", "shop.users*.pin"]})
-    shop.equal("plain", "staging")
-    shop.source("""rename table plain to users2; alter table users2 add pin text;
-        alter table users rename column email to contact; rename table staging to _users_gho""")
-    shop.settle()
-    assert "in clear" not in shop.source_problems()
-    shop.restart()
-    shop.source("""rename table users to _users_del, _users_gho to users;
-        rename table users2 to other; alter table other drop pin, rename column n to pin""")
-    shop.reports("in clear as shop.staging.contact", "in clear as shop.plain.n")
 
 
 @scenario

@@ -12,6 +12,7 @@
 #include "connectors/mysql/source/resume.hpp"
 #include "connectors/mysql/tables/definition.hpp"
 #include "connectors/mysql/tables/hidden_columns.hpp"
+#include "connectors/mysql/tables/renamed_values.hpp"
 #include "connectors/mysql/values/relation_of.hpp"
 
 namespace weir::connectors::mysql {
@@ -486,6 +487,7 @@ void opening::add_table(table_state& table, bool is_moved) {
     const bool reads = !is_takeover && settings.snapshot.reads(table.name);
     // After a gap, even a table that gets no snapshot may have rows that the stream has missed.
     const bool reloads = !reads && !lost_changes_.empty();
+    report_renamed_values(task_, table);
     if (!reads && !reloads && !is_takeover && table.topic.has_records && !table.is_dropped)
         return events_.resume_unread(table);
     events_.renew(table, !reads         ? read_kind::definition

@@ -102,13 +102,19 @@ table_name parts_of(const connect::cdc::table_filter::entry& entry) {
 }
 
 bool may_match_database(const connect::cdc::table_filter& filter, const std::string& database) {
+    // The parts of a pattern end at its first dot.
+    if (database.contains('.')) return true;
+    const auto name = base::unicode_lower(database);
     const auto may_match = [&](const table_name& parts) {
-        return !is_literal_name(parts.database) ||
-               base::equals_in_any_case(parts.database, database);
+        const auto part = base::unicode_lower(parts.database);
+        if (is_literal_name(part)) return part == name;
+        const auto star = part.find('*');
+        return !is_literal_name(part.substr(0, star)) || name.starts_with(part.substr(0, star - 1));
     };
     std::map<bool, bool> lists;  // of databases, and of tables; both must match
     for (const auto& each : filter.entries()) {
-        if (each.exclude && each.of_schema && each.matches(database, "")) return false;
+        const bool has_all_tables = each.of_schema || each.pattern.text().ends_with(".*");
+        if (each.exclude && has_all_tables && each.matches(database, "")) return false;
         if (!each.exclude)
             lists[each.of_schema] |= std::ranges::any_of(alternative_parts(each), may_match);
     }

@@ -114,11 +114,7 @@ bool has_followed_rules(const table_state& table) {
 // A table outside the capture has hidden values too, if it has left it or is a copy.
 bool may_have_hidden_column(const table_state& table, const std::string& name) {
     if (table.is_present) return may_have_column(table, name);
-    if (table.is_dropped || !has_followed_rules(table)) return false;
-    const auto hidden = std::views::keys(table.rules.hidden_columns);
-    // A rule for the whole table would match the columns of any query.
-    const bool hides_all = !hidden.empty() && table.rules.clear_columns.empty();
-    return !hides_all || base::contains_in_any_case(hidden, name);
+    return !table.is_dropped && has_followed_rules(table);
 }
 
 // Whether the source has seen neither the table's CREATE nor its columns.

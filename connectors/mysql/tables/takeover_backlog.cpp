@@ -52,7 +52,7 @@ void report_dropped_database(task_state& task, const statement& parsed) {
         return;
     task.note_doubt("the new offset is followed by the drop of database " + parsed.name +
                     ", so a later table may join the rows of a dropped one; delete the topics of "
-                    "its tables");
+                    "its tables, and reset the source if the database exists again");
 }
 
 // The source may know neither the columns that such a statement moves, nor their earlier names.
@@ -61,7 +61,9 @@ void report_moved_columns(task_state& task, const statement& parsed) {
     if (parsed.model) names.push_back(*parsed.model);
     for (const auto& [former, name] : parsed.renames)
         names.insert(names.end(), {former, name});
-    const bool moves_columns = !parsed.renames.empty() || !parsed.renamed_columns.empty() ||
+    const auto is_rename = [](const auto& each) { return each.first != each.second; };
+    const bool moves_columns = !parsed.renames.empty() ||
+                               std::ranges::any_of(parsed.renamed_columns, is_rename) ||
                                parsed.model || (parsed.is == verb::alter && names.size() == 2);
     if (!moves_columns || !task.hides_columns()) return;
     const auto is_unknown = [&](const table_name& name) {

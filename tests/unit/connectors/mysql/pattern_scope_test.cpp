@@ -41,6 +41,12 @@ TEST(mysql_pattern_scope, a_database_must_pass_both_lists) {
     add("shop|crm", true, false);
     EXPECT_FALSE(may_match_database(filter, "stock"));
     EXPECT_TRUE(may_match_database(filter, "CRM"));
+    EXPECT_TRUE(may_match_database(filter, "my.db"));
+    add("tenant_.*", true, false);
+    add("tenant_0\\..*", false, true);
+    EXPECT_TRUE(may_match_database(filter, "tenant_1"));
+    EXPECT_FALSE(may_match_database(filter, "tenant_0"));
+    EXPECT_FALSE(may_match_database(filter, "stock"));
 }
 
 TEST(mysql_pattern_scope, an_expression_for_databases_has_no_table) {

@@ -1,0 +1,123 @@
+"""Goal: the source reports the clear values that a rename brings under a column rule.
+Method: deliver a column in clear, and give it a hidden name in one or more steps."""
+from mysql_masked import start_masked
+from mysql_pipeline import main
+from sync_pair import scenario
+
+ANY_EMAIL = {"columns.mask": ["shop.*.email"]}
+MAILS = "create table t(id int primary key, mail text); insert into t values (1, 'private-1')"
+
+
+@scenario
+def a_clear_column_that_takes_the_rules_name_is_a_problem(shop):
+    start_masked(shop)
+    shop.source("""alter table users add next varchar(40); update users set next = email;
+        alter table users drop email, rename column next to email""")
+    shop.reports("a rule hides shop.users.email", "in clear as shop.users.next")
+
+
+@scenario
+def a_clear_table_that_takes_the_rules_name_is_a_problem(shop):
+    start_masked(shop)
+    shop.source("""create table next(id int primary key, email varchar(40));
+        insert into next select * from users; drop table users; rename table next to users""")
+    shop.reports("a rule hides shop.users.email", "in clear as shop.next.email")
+    shop.source("""create table other(id int primary key, mail varchar(40));
+        insert into other values (1, 'private-1'); drop table users;
+        alter table other rename column mail to email, rename to users""")
+    shop.reports("in clear as shop.next.email", "in clear as shop.other.mail")
+
+
+@scenario
+def several_renames_in_a_backlog_bring_values_under_a_rule(shop):
+    tables = "first", "second", "third"
+    shop.source(";".join(f"""create table {each}(id int primary key, mail text);
+        insert into {each} values (1, 'private-1')""" for each in tables))
+    start_masked(shop, **{"columns.mask": ["shop.users*.email"]})
+    shop.equal(*tables)
+    shop.weir.stop()
+    shop.source("""alter table first rename column mail to email; rename table first to users1;
+        rename table second to users2; alter table users2 rename column mail to email;
+        rename table third to next; alter table next rename column mail to email;
+        rename table next to users3""")
+    shop.run()
+    shop.reports(*(f"in clear as shop.{each}.mail" for each in tables))
+
+
+@scenario
+def a_rename_under_an_inherited_rule_is_a_problem(shop):
+    shop.source("""create table plain(id int primary key, n int); insert into plain values (1, 1);
+        create table staging(id int primary key, contact text);
+        insert into staging values (1, 'a');
+        create table users0(id int primary key, pin int)""")
+    start_masked(shop, **{"columns.mask": ["shop.*.email", "shop.users*.pin"]})
+    shop.equal("plain", "staging")
+    shop.source("""rename table plain to users2; alter table users2 add pin text;
+        alter table users rename column email to contact; rename table staging to _users_gho""")
+    shop.settle()
+    assert "in clear" not in shop.source_problems()
+    shop.restart()
+    shop.source("""rename table users to _users_del, _users_gho to users;
+        rename table users2 to other; alter table other drop pin, rename column n to pin""")
+    shop.reports("in clear as shop.staging.contact", "in clear as shop.plain.n")
+
+
+@scenario
+def a_column_that_an_edit_has_shown_again_is_a_problem(shop):
+    shop.source(MAILS + "; create table other(id int primary key, contact text)")
+    start_masked(shop, **ANY_EMAIL)
+    shop.equal("t")
+    shop.source("alter table t rename column mail to email")
+    shop.reports("in clear as shop.t.mail")
+    shop.capture = {"columns.mask": ["shop.users.email", "shop.*.contact"]}
+    shop.restart()
+    shop.equal("t")
+    shop.source("alter table t rename column email to contact")
+    shop.reports("in clear as shop.t.email")
+
+
+@scenario
+def a_rename_in_a_table_that_returns_is_a_problem(shop):
+    shop.source(MAILS + "; create table t2 like t; insert into t2 select * from t")
+    start_masked(shop, **ANY_EMAIL)
+    shop.equal("t", "t2")
+    shop.capture = {**ANY_EMAIL, "tables": ["shop.*", "!shop.t*"]}
+    shop.restart()
+    shop.source("alter table t2 rename column mail to email")
+    shop.settle()
+    shop.weir.stop()
+    shop.source("alter table t rename column mail to email")
+    shop.capture = ANY_EMAIL
+    shop.run()
+    shop.reports("in clear as shop.t.mail", "in clear as shop.t2.mail")
+
+
+@scenario
+def a_rename_back_under_a_new_rule_is_a_problem(shop):
+    shop.source(MAILS)
+    start_masked(shop)
+    shop.equal("t")
+    shop.source("rename table t to backup")
+    shop.equal("backup")
+    shop.capture = {"columns.mask": ["shop.users.email", "shop.t.mail"]}
+    shop.restart()
+    shop.source("rename table backup to t")
+    shop.reports("a rule hides shop.t.mail")
+
+
+@scenario
+def a_swap_is_a_problem_only_if_the_original_has_records(shop):
+    tables = "filled", "unused"
+    shop.source(";".join(f"create table {each}(id int primary key, mail text)" for each in tables))
+    start_masked(shop, **ANY_EMAIL)
+    for each in tables:
+        shop.source(f"""create table _{each}_gho like {each};
+            alter table _{each}_gho change mail email text""")
+    shop.source("insert into filled values (1, 'private-1')")
+    for each in reversed(tables):
+        shop.source(f"rename table {each} to _{each}_del, _{each}_gho to {each}")
+    shop.reports("in clear as shop.filled.mail")
+    assert "in clear as shop.unused" not in shop.source_problems()
+
+
+main()
