@@ -122,7 +122,8 @@ class event_writer::state {
             mark(connect::data::masked_header, memory_.copy(place.masked));
         if (!place.redefined.empty() && records_.size() > first)
             mark(connect::data::redefined_header, memory_.copy(place.redefined));
-        if (!reloading_.empty() && change.op == operation::read && records_.size() > first &&
+        // Readers discard their rows at this header, so even a change must not precede it.
+        if (!reloading_.empty() && records_.size() > first && ends_with_row(change) &&
             reloading_.erase(std::string(table_->topic())) > 0)
             mark(connect::data::first_row_header);
         return refusal;
@@ -434,6 +435,13 @@ class event_writer::state {
             if (each.why == no_placeholder) images.unchanged.push_back(each.column);
         }
         records_.back().value.schema = table_->schema_marking(images);
+    }
+
+    // Whether the last record of a written change has a row.
+    bool ends_with_row(const row_change& change) const {
+        if (change.op != operation::update) return change.op != operation::remove;
+        return !options_.skips_in_key_changes || !options_.skipped.contains('c') ||
+               !key_differs(change);
     }
 
     // Returns whether the options leave out this part of a key change, and notes that.
