@@ -340,18 +340,43 @@ def a_recreated_tables_mask_reports_the_rows_of_a_sink(shop):
 @scenario
 def skipped_operations_apply_to_each_part_of_a_key_change(shop):
     shop.source("create table t(id int primary key); insert into t values (1)")
-    for number, skipped in enumerate("dc", 2):
-        shop.capture = {"format": "debezium", "skipped.operations": skipped,
-                        "snapshot.mode": "no_data"}
-        shop.run()
-        shop.until(lambda: "streaming from" in shop.weir.log(), "the source has a position")
-        shop.source(f"update t set id = {number}")
-        shop.settle()
-        if skipped == "d":
-            shop.weir.stop()
-    found = [(each["op"], (each["after"] or each["before"])["id"]) for each in shop.events("t")]
-    assert found == [("c", 2), ("d", 2)], found
+    shop.capture = {"format": "debezium", "skipped.operations": "d"}
+    shop.run()
+    shop.await_events("t", 1)
+    shop.source("update t set id = 2")
+    shop.settle()
+    shop.capture |= {"skipped.operations": "c", "snapshot.repair": False}
+    shop.restart()
     shop.reports("shop.t has had changes that skipped.operations left out")
+    shop.source("update t set id = 3")
+    shop.await_events("t", 4)
+    found = [(each["op"], (each["after"] or each["before"])["id"]) for each in shop.events("t")]
+    assert found == [("r", 1), ("c", 2), ("d", 2)], found
+
+
+def skip_key_change(shop):
+    shop.source(ITEMS)
+    shop.capture = {"skipped.operations": "u"}
+    shop.start_copy("items")
+    shop.source("update items set id = 4 where id = 1")
+    shop.settle()
+
+
+@scenario
+def a_skipped_key_change_is_repaired_with_the_updates(shop):
+    skip_key_change(shop)
+    shop.capture = {}
+    shop.restart()
+    shop.equal("items")
+    assert not shop.source_problems(), shop.source_problems()
+
+
+@scenario
+def a_later_mask_misses_the_row_of_a_skipped_key_change(shop):
+    skip_key_change(shop)
+    shop.capture |= {"columns.mask": ["shop.items.s"]}
+    shop.restart()
+    shop.reports("an edit may hide a column of table shop.items", "have its clear values")
 
 
 main()

@@ -120,4 +120,31 @@ def a_swap_is_a_problem_only_if_the_original_has_records(shop):
     assert "in clear as shop.unused" not in shop.source_problems()
 
 
+@scenario
+def a_table_that_returns_and_is_renamed_at_once_is_a_problem(shop):
+    mask = {"columns.mask": ["shop.users*.*mail"]}
+    shop.source(MAILS)
+    start_masked(shop, **mask)
+    shop.equal("t")
+    shop.capture = {**mask, "tables": ["shop.*", "!shop.t"]}
+    shop.restart()
+    shop.settle()
+    shop.weir.stop()
+    shop.source("rename table t to users1; create table t(id int primary key)")
+    shop.capture = mask
+    shop.run()
+    shop.reports("in clear as shop.t.mail")
+
+
+@scenario
+def a_later_mask_finds_a_rename_through_an_uncaptured_name(shop):
+    shop.source(MAILS)
+    shop.start_copy("t")
+    shop.source("rename table t to _t_del; rename table _t_del to people")
+    shop.equal("people")
+    shop.capture = {"columns.mask": ["shop.people.mail"]}
+    shop.restart()
+    shop.reports("under a former name")
+
+
 main()

@@ -608,4 +608,17 @@ def a_mask_covers_a_query_of_a_new_column_outside_the_capture(shop):
     shop.expect("select other_mail from shop.report", "****")
 
 
+@scenario
+def a_mask_follows_into_the_table_of_a_query_without_rows(shop):
+    start_masked(shop)
+    shop.source("""set sql_quote_show_create = 0; create table bare select * from users where 0;
+        set sql_quote_show_create = 1, sql_mode = 'NO_BACKSLASH_ESCAPES';
+        create table quoted(a text default ('it''s'), b text default ('a\\'), id int)
+            select * from users where 0""")
+    for each in "bare", "quoted":
+        shop.source(f"insert into {each}(id, email) select * from users")
+        shop.expect(f"select email from shop.{each}", "****")
+    shop.reports("shop.bare was created by a query", "shop.quoted was created by a query")
+
+
 main()

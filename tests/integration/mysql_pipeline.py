@@ -171,7 +171,8 @@ class Shop(Views):
         number = next(self.mark_ids)
         self.server.sql(f"insert into shop.marks values ({number})")
         reader = self.cleanup.enter_context(self.weir.reader(topics={"shop.shop.marks"}))
-        return lambda: any(json.loads(each.key()) == {"id": number} for each in reader.poll())
+        return lambda: any(json.loads(each.key() or "null") == {"id": number}
+                           for each in reader.poll())
 
     def settle(self):
         """Waits until the topics have all transactions that the server has committed."""

@@ -257,4 +257,14 @@ def a_signal_during_a_pause_waits_for_its_end(shop):
     shop.until(lambda: shop.ids("items") == [1, 2, 3, 2], "the request is read")
 
 
+@scenario
+def a_waiting_signal_does_not_delay_a_repair(shop):
+    shop.source(ITEMS + SIGNALS + "create table big like items")
+    shop.capture = {"signal.data.collection": "shop.signals"}
+    data = json.dumps({"data-collections": ["shop.big"]})
+    shop.after_backlog(f"""insert into signals values ('a', 'execute-snapshot', '{data}'),
+        ('b', 'pause-snapshot', null); alter table items drop s, add s varchar(20);"""
+                       + signal("c", "n = 20"), "items")
+
+
 main()

@@ -70,7 +70,11 @@ def a_replica_must_log_what_its_triggers_write(shop):
     shop.await_events("items", 3)
     shop.source("insert into items(id) values (4)")
     shop.settle()
-    assert set(shop.ids("audit")) == {4}
+    assert set(shop.ids("audit")) == {4} and not shop.source_problems(), shop.source_problems()
+    replica.sql("set global slave_run_triggers_for_rbr = YES")
+    shop.reports("SET GLOBAL slave_run_triggers_for_rbr = LOGGING")
+    replica.sql("set global slave_run_triggers_for_rbr = NO")
+    shop.reports("has not logged all of them")
 
 
 @scenario

@@ -215,4 +215,13 @@ def a_takeover_reports_a_dropped_database_that_it_captures(shop):
     assert "scratch" not in shop.source_problems()
 
 
+@scenario
+def a_takeover_reports_keys_that_debezium_writes_differently(shop):
+    take_over(shop, """create table fine(at timestamp(3) not null primary key);
+        create table whole(at timestamp not null primary key, ratio float);
+        create table reals(ratio float primary key)""", "do 0")
+    shop.reports("column at of table shop.fine is in the key", "column ratio of table shop.reals")
+    assert "shop.whole" not in shop.source_problems()
+
+
 main()

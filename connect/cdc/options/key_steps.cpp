@@ -95,6 +95,17 @@ key_steps::effects key_steps::of_topic(std::string_view topic) const {
     return out;
 }
 
+std::string key_steps::find_lifted(const std::string& former_topic,
+                                   const std::string& topic) const {
+    const auto now = of_topic(topic).masks;
+    const auto is_kept = [&](const auto& each) { return std::ranges::count(now, each) > 0; };
+    if (std::ranges::all_of(of_topic(former_topic).masks, is_kept)) return {};
+    return "the predicate of a mask or filter in `smt` matches " + former_topic + " but not " +
+           topic +
+           ", the table's new topic, so the data that the step should leave out would be written; "
+           "change the pattern, or remove the step";
+}
+
 bool key_steps::always_skips(char operation) const {
     return std::ranges::any_of(steps_, [&](const step& each) {
         return !each.topics && (each.skipped & operation_bit(operation)) != 0;

@@ -22,6 +22,8 @@ class key_steps {
         bool copies_to_key = false;  // any column may become the key
     };
     effects of_topic(std::string_view topic) const;
+    // Why a table must not move: a step leaves out its data only in the former topic. Or empty.
+    std::string find_lifted(const std::string& former_topic, const std::string& topic) const;
     bool always_skips(char operation) const;
 
     // A text for each column that a step hides, with the step's topics. Sources store it.

@@ -242,6 +242,11 @@ result<> assembler::add_query(const event& next) {
     if (!text) return pass(text);
     const token_reader::dialect syntax = {start_.is_mariadb, text->size() != logged_size};
     auto parsed = read_statement(token_reader(*text, query->sql_mode, query->database, syntax));
+    // Only CREATE TABLE ... SELECT is a part of a transaction. The server always writes it with
+    // escapes.
+    if (parsed.is == verb::create && current_.has_begun)
+        parsed.query_columns = read_column_names(token_reader(
+            *text, query->sql_mode & ~no_backslash_escapes_mode, query->database, syntax));
     constexpr std::uint64_t strict_modes = 3U << 21U;  // STRICT_TRANS_TABLES, STRICT_ALL_TABLES
     parsed.is_strict = (query->sql_mode & strict_modes) != 0;
     parsed.may_be_temporary = next.is_thread_specific;

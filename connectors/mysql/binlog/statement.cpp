@@ -512,7 +512,7 @@ std::vector<std::string> read_column_names(token_reader tokens) {
         const bool ends_list = tokens.depth() == 1 && tokens.is(")");
         if (ends_list) break;
         tokens.take();
-        if (begins_item && tokens.peek().is == token_reader::kind::quoted_name)
+        if (begins_item && !tokens.is("primary unique key constraint fulltext spatial"))
             out.push_back(tokens.peek().text);
     }
     return out;

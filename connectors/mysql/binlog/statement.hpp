@@ -96,12 +96,13 @@ struct statement {
     bool precedes_takeover = false;  // see position::taken_at
     bool has_query = false;          // CREATE TABLE ... SELECT, logged without its rows
     std::vector<std::string> catalog_columns = {};  // of that table; see ddl_follower::resolve()
+    std::vector<std::string> query_columns = {};    // of one that is logged with its rows, if any
     std::set<std::string> calls = {};  // of a logged write or query: each name before a parenthesis
 };
 
 statement read_statement(token_reader tokens);
 
-// Takes the text of SHOW CREATE TABLE, with quoted names.
+// Takes the text of SHOW CREATE TABLE.
 std::vector<std::string> read_column_names(token_reader tokens);
 // Takes the text of CREATE TABLE or ALTER TABLE.
 std::vector<cascading_key> read_cascading_keys(token_reader tokens);

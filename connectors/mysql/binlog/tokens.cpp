@@ -10,7 +10,6 @@ namespace {
 
 constexpr std::uint64_t ansi_quotes_mode = 1U << 2U;
 constexpr std::uint64_t mssql_mode = 1U << 10U;
-constexpr std::uint64_t no_backslash_escapes_mode = 1U << 20U;
 constexpr std::string_view no_break_space = "\xc2\xa0";
 
 bool is_word_letter(char letter) {

@@ -11,6 +11,8 @@
 
 namespace weir::connectors::mysql {
 
+inline constexpr std::uint64_t no_backslash_escapes_mode = 1U << 20U;  // in sql_mode
+
 class token_reader {
   public:
     enum class kind : std::uint8_t { end, word, quoted_name, string, symbol };

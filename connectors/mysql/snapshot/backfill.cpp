@@ -345,7 +345,7 @@ bool backfill::begin_chunk() {
         task.tables.note_status(table);
     }
     if (begins_table) with_.events.note_whole_read(table);
-    excluded_ = read.kind == read_kind::repair
+    excluded_ = read.kind == read_kind::repair || table.masks.is_unread
                     ? excluded_columns(*table.relation, task.settings.events)
                     : "";
     drop_changed_rows();
@@ -377,14 +377,14 @@ void backfill::write_rows() {
     const auto first = next_row_;
     for (; next_row_ < count && (next_row_ == first || !task.is_batch_full()); ++next_row_) {
         const auto row = std::span(chunk_->cells).subspan(next_row_ * width, width);
-        const bool begins_reread =
-            !job_->has_rows && !place.is_partial && read.kind != read_kind::initial;
+        const bool begins_load = !job_->has_rows && !place.is_partial;
+        const bool begins_reread = begins_load && read.kind != read_kind::initial;
         place.snapshot = marker_of(chunk_->ends_table && next_row_ + 1 == count);
         place.excluded = next_row_ == 0 ? std::string_view(excluded_) : "";
         place.masked = table.masks.header;
         place.redefined = begins_reread && is_exact ? connect::data::all_rows : "";
         place.begins_keyless_load =
-            begins_reread && table.topic.has_records && table.record_key.empty();
+            begins_load && table.topic.has_records && table.record_key.empty();
         with_.events.before_row(table, row);
         if (!task.writer
                  ->row({.op = cdc::operation::read, .of = table.relation.get(), .after = row},

@@ -260,7 +260,7 @@ void change_writer::write_truncate(table_state& table) {
     const auto relation = table.relation ? *table.relation : with_.events.describe(table);
     const bool is_written = write_change({.op = cdc::operation::truncate, .of = &relation},
                                          cdc::earlier_delivery::none);
-    if (!is_written) with_.events.masks().note_skipped_truncate(table);
+    if (!is_written) with_.events.masks().note_skipped_removal(table);
     if (is_written && (!table.topic.has_records || with_.events.check_truncate(table)))
         with_.events.end_difference(table);
 }
@@ -318,20 +318,11 @@ result<> change_writer::adopt(bound_table& table) {
     if (table.relation && table.relation == table.state->relation) return {};
     const auto& definition = table.layout->definition;
     table.state = &with_.task.tables.entry(table.name);
-    const auto creates_it = [&](const statement& each) {
-        return each.is == verb::create &&
-               base::equals_ignoring_case(each.tables.front().text(), table.name.text());
-    };
     if (!table.state->is_present) {
         auto added = ddl_.add_unannounced(*table.state, precedes_takeover());
         if (!added) return added;
         if (auto read = with_.cascades.read_tables({table.name}); !read) return read;
         with_.binder.forget_all();
-    } else if (std::ranges::any_of(with_.stream.committed()->ddl, creates_it)) {
-        ddl_.hide_copied_columns(*table.state, definition);
-        // The query may have read a table that was gone before the source listed them.
-        if (precedes_takeover() && with_.task.hides_columns())
-            with_.events.note_unknown_origin(*table.state, "was created by a query");
     }
     if (table.state->ddl.is_unannounced) ddl_.guess_unannounced_rules(*table.state, definition);
     with_.events.adopt(*table.state, definition);
@@ -436,9 +427,30 @@ void change_writer::write_captured_row(table_state& table, std::span<const cdc::
         delivered);
     if (!std::exchange(place_.masked, {}).empty() && is_written)
         with_.events.masks().forget_header(table);
-    if (is_written) check_placeholders(table);
+    if (is_written)
+        check_placeholders(table);
+    else if (event_.op == cdc::operation::update && delivered == cdc::earlier_delivery::none)
+        check_skipped_key(table);
     // If the options drop the change, the chunk must keep its row.
     if (is_written && !table.reads.empty()) note();
+}
+
+// For an update that the options have left out.
+void change_writer::check_skipped_key(table_state& table) {
+    const auto is_changed = [&](std::size_t index) { return rows_.has_changed(index); };
+    const bool is_being_read =
+        !table.reads.empty() && table.reads.front().kind != read_kind::definition;
+    // The row may have moved behind the read's last key.
+    if (is_being_read && std::ranges::any_of(table.definition->key, is_changed))
+        with_.events.note_difference(
+            table,
+            "may lack a row, because a skipped update has changed its key while the table was read",
+            false);
+    if (!with_.task.settings.events.skipped.contains('u') ||
+        std::ranges::none_of(table.record_key, is_changed))
+        return;
+    with_.events.masks().note_skipped_removal(table);
+    if (!std::exchange(table.topic.lacks_key_changes, true)) with_.task.tables.note_change(table);
 }
 
 // The readers of a change take this text for a value that Postgres has not sent.

@@ -54,6 +54,7 @@ class change_writer {
     void write_child_row(table_state& table, cdc::earlier_delivery delivered);
     void write_captured_row(table_state& table, std::span<const cdc::cell> before,
                             cdc::earlier_delivery delivered);
+    void check_skipped_key(table_state& table);
     void check_placeholders(table_state& table);
     // Returns whether it has become a record.
     bool write_change(const cdc::row_change& change, cdc::earlier_delivery delivered);

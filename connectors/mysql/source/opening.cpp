@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text/ascii.hpp"
+#include "connect/cdc/events/record_names.hpp"
 #include "connect/cdc/rules/hashing.hpp"
 #include "connectors/mysql/model/engine.hpp"
 #include "connectors/mysql/server/binlog_feed.hpp"
@@ -82,6 +83,18 @@ result<> check_backlog_rules(const task_state& task) {
     return {};
 }
 
+// A step with a predicate on the topic may no longer apply after an edit of `topic`.
+result<> check_moved_tables(const task_state& task, const table_events& events) {
+    for (const auto& [name, table] : task.tables.all()) {
+        if (table.topic.destinations.empty() || !task.settings.captures(name)) continue;
+        const auto topic =
+            topic_of({.schema = name.database, .table = name.table}, task.settings.events);
+        if (auto why = events.steps().find_lifted(table.topic.last_topic(), topic); !why.empty())
+            return fail(std::move(why));
+    }
+    return {};
+}
+
 }  // namespace
 
 result<> opening::connect(const std::optional<error>& gap) {
@@ -112,6 +125,7 @@ result<> opening::connect(const std::optional<error>& gap) {
     }
     if (auto read = read_file_facts(); !read) return read;
     if (is_finished()) return {};
+    if (auto checked = check_moved_tables(task_, events_); !checked) return checked;
     if (auto checked = check_backlog_rules(task_); !checked) return checked;
     if (auto read = note_server_change(); !read) return read;
     if (auto read = follow_filter(); !read) return read;
@@ -280,9 +294,7 @@ void opening::follow_logging(bool loses_changes) {
     const bool is_same_server = task_.stored.server == task_.facts.identity();
     const bool has_lost_changes = std::exchange(task_.stored.awaits_logging, loses_changes);
     if (is_same_server ? loses_changes : has_lost_changes && !loses_changes)
-        task_.note_doubt(
-            "the topics may lack changes, because the server has not logged all of them for a "
-            "while; `weir verify` shows whether they do");
+        task_.note_unlogged_period();
 }
 
 result<> opening::check_findings() {
@@ -487,7 +499,7 @@ void opening::add_table(table_state& table, bool is_moved) {
     const bool reads = !is_takeover && settings.snapshot.reads(table.name);
     // After a gap, even a table that gets no snapshot may have rows that the stream has missed.
     const bool reloads = !reads && !lost_changes_.empty();
-    report_renamed_values(task_, table);
+    follow_return(task_, table);
     if (!reads && !reloads && !is_takeover && table.topic.has_records && !table.is_dropped)
         return events_.resume_unread(table);
     events_.renew(table, !reads         ? read_kind::definition

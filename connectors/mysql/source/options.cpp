@@ -203,10 +203,15 @@ class settings_reader : cdc::option_reader {
         out_.key_form = from_.text(sdk::key_converter_setting);
         out_.keys_have_schema =
             out_.key_form == "json_schema" || from_.boolean(sdk::avro_keys_setting);
+        out_.has_numeric_keys = from_.has(sdk::key_decimals_setting);
         out_.row_form = from_.text(sdk::key_steps_setting);
         const auto all = base::json::value::parse(out_.row_form).value_or(base::json::value());
         for (const auto& each : all.items()) {
-            if (!each["key"].is_null() || !each["field"].is_null() || each["deletes"].is_true())
+            const bool lacks_deletes =
+                each["deletes"].is_true() || each["rewrites"].is_true() ||
+                (each["needs_tombstones"].is_true() && !out_.events.tombstones);
+            out_.has_key_steps |= !each["key"].is_null();
+            if (!each["key"].is_null() || !each["field"].is_null() || lacks_deletes)
                 out_.key_form += each.dump();
         }
     }

@@ -36,6 +36,8 @@ struct source_settings {
     cdc::event_options events;
     bool distinct_keys = true;
     bool keys_have_schema = false;      // in their bytes, so another schema gives other keys
+    bool has_key_steps = false;         // they may give a key to a table without one
+    bool has_numeric_keys = false;      // a decimal in a key is a JSON number
     std::string key_form;               // the converter and the steps that shape the keys
     std::string row_form;               // the steps that hide values or drop records
     bool has_precise_unsigned = false;  // bigint.unsigned.handling.mode

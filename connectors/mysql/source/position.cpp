@@ -255,6 +255,7 @@ void add_hidden_columns(const table_state& table, tree& into) {
 
 void add_topic_flags(const topic_state& topic, tree& into) {
     if (topic.is_unfinished) into.set("unfinished", true);
+    if (topic.lacks_key_changes) into.set("lacks_key_changes", true);
     if (topic.had_key) into.set("had_key", true);
     if (topic.has_unfit_key) into.set("unfit_key", true);
     if (topic.has_assumed_key) into.set("assumed_key", true);
@@ -336,6 +337,7 @@ topic_state topic_in(const tree& json) {
             .destinations = texts_of(json["destinations"]),
             .filter_steps = texts_of(json["filter_steps"]),
             .skipped = number_of<std::uint32_t>(json["skipped"]),
+            .lacks_key_changes = json["lacks_key_changes"].is_true(),
             .filter_digest = std::string(json["filter_digest"].string()),
             .has_skipped_rows = json["skipped_rows"].is_true(),
             .had_key = json["had_key"].is_true(),

@@ -233,6 +233,14 @@ result<> stream_run::watch_replication() {
     if (!replica) return pass(replica);
     if (const auto known = task_.facts.unlogged_progress(); known && *known != replica->progress)
         return fail("the server has become a replica", error_kind::temporary);
+    if (replica->is_applying && task_.facts.is_mariadb) {
+        const auto triggers = task_.server->query("SELECT @@global.slave_run_triggers_for_rbr");
+        if (!triggers) return pass(triggers);
+        if (triggers->front()[0] == "YES") {
+            task_.note_unlogged_period();
+            return fail("the replica has begun to run unlogged triggers", error_kind::temporary);
+        }
+    }
     if (auto checked = check_detached(*replica); !checked) return checked;
     task_.facts.replica.galera_view = replica->galera_view;
     const auto rival =

@@ -72,6 +72,11 @@ struct task_state {
         else if (!stored.doubt.ends_with(more))
             stored.doubt += more;
     }
+    void note_unlogged_period() {
+        note_doubt(
+            "the topics may lack changes, because the server has not logged all of them for a "
+            "while; `weir verify` shows whether they do");
+    }
     bool hides_columns() const {
         return mysql::hides_columns(settings.events.columns, tables.all());
     }

@@ -133,15 +133,12 @@ result<bool> was_visible(const task_state& task, const table_name& name) {
 }
 
 // The catalog may be ahead of a logged query, so the hidden columns of other tables count too.
-table_definition possible_columns(const task_state& task, const statement& parsed) {
-    table_definition out;
-    for (const auto& each : parsed.catalog_columns)
-        out.columns.push_back({.name = each});
+std::vector<std::string> possible_columns(const task_state& task, const statement& parsed) {
+    auto out = parsed.catalog_columns;
     for (const auto& table : std::views::values(task.tables.all())) {
         // A rule for a whole table would hide all columns of the new one.
         if (!parsed.catalog_columns.empty() && table.rules.clear_columns.empty()) continue;
-        for (const auto& column : std::views::keys(table.rules.hidden_columns))
-            out.columns.push_back({.name = column});
+        std::ranges::copy(std::views::keys(table.rules.hidden_columns), std::back_inserter(out));
     }
     return out;
 }
@@ -360,22 +357,34 @@ void ddl_follower::guess_unannounced_rules(table_state& table, const table_defin
 }
 
 // The binlog omits the query, so only the columns' names show what it may have copied.
-void ddl_follower::hide_copied_columns(table_state& table, const table_definition& definition) {
+void ddl_follower::hide_copied_columns(table_state& table,
+                                       const std::vector<std::string>& columns) {
     if (!task_.settings.has_column_rules()) return;
     const auto& rules = task_.settings.events.columns;
     for (const auto& [name, former] : task_.tables.all()) {
-        for (const auto& each : definition.columns) {
-            if (!may_have_hidden_column(former, each.name) ||
-                shown_of(rules, former, each.name) >= shown_of(rules, table, each.name))
+        for (const auto& each : columns) {
+            if (!may_have_hidden_column(former, each) ||
+                shown_of(rules, former, each) >= shown_of(rules, table, each))
                 continue;
             inherit_names(former, table);
             task_.note_doubt("table " + table.name.text() +
                              " was created by a query and may have the values of " + name.text() +
-                             "." + each.name +
+                             "." + each +
                              " or of another column of that name, so it gets the column rules of " +
                              name.text());
         }
     }
+}
+
+void ddl_follower::follow_query(table_state& table, const statement& parsed) {
+    if (!parsed.has_query && parsed.query_columns.empty()) return;
+    hide_copied_columns(table,
+                        parsed.has_query ? possible_columns(task_, parsed) : parsed.query_columns);
+    if (!task_.hides_columns()) return;
+    if (parsed.has_query) events_.note_unknown_origin(table, "was created by a logged query");
+    // The query may have read a table that was gone before the source listed them.
+    else if (parsed.precedes_takeover)
+        events_.note_unknown_origin(table, "was created by a query");
 }
 
 // A new table may be the restored copy of another one, or may only have the name of such a copy.
@@ -456,11 +465,7 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
         // The catalog is ahead of the stream, so this statement may have created the table.
         inherit_names(*model, table);
     }
-    if (parsed.has_query) {
-        hide_copied_columns(table, possible_columns(task_, parsed));
-        if (task_.hides_columns())
-            events_.note_unknown_origin(table, "was created by a logged query");
-    }
+    follow_query(table, parsed);
     if (table.ddl.may_be_renamed)
         events_.repair(table, row_effect::replaces_rows, "may have been replaced");
     // The table may be new rather than added, and then all its changes are due.
@@ -620,7 +625,6 @@ void ddl_follower::take_name(const table_name& name, const table_state& former) 
     events_.renew(table, read_kind::definition);
     table.engine = former.engine;
     table.ddl.types = declared_types_of(former);
-    table.masks.has_former_name |= former.masks.has_former_name || former.topic.has_any_records();
     check_origin(table, former, std::move(expected));
     keep_rules(former, name);
     events_.repair(table, row_effect::changes_values, "has come with rows that the binlog lacks");

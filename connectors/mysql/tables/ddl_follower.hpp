@@ -20,8 +20,6 @@ class ddl_follower {
     result<> add_unannounced(table_state& table, bool precedes_takeover);
     // For its first rows.
     void guess_unannounced_rules(table_state& table, const table_definition& definition);
-    // For the first rows of CREATE TABLE ... SELECT.
-    void hide_copied_columns(table_state& table, const table_definition& definition);
 
   private:
     result<std::string> lower_case(const std::string& name) const;
@@ -40,6 +38,8 @@ class ddl_follower {
     void check_exclusion(const table_state& table, const table_name& former);
     void take_name(const table_name& name, const table_state& former);
     void keep_rules(const table_state& former, const table_name& name);
+    void hide_copied_columns(table_state& table, const std::vector<std::string>& columns);
+    void follow_query(table_state& table, const statement& parsed);
     void note_kept_rules(const table_state& table);
     void vacate(const table_name& name, std::string_view cause);
     void note_altered(table_state& table, row_effect effect, const std::string& reason);

@@ -247,12 +247,18 @@ std::pair<std::string, std::string> option_digests(const cdc::relation& table,
     for (const auto& each : table.columns)
         row += rule_text(table, each, options);
     for (const auto& each : schema.rows().columns)
-        row += std::to_string(std::to_underlying(each.with.is)) + ' ';
+        row += field_name_of(table.columns[each.index].name, options) + ' ' +
+               std::to_string(std::to_underlying(each.with.is)) + ' ';
     row += settings.row_form;
-    auto key = schema.has_key() ? settings.key_form : "";
+    auto key = schema.has_key() || settings.has_key_steps ? settings.key_form : "";
+    if (settings.has_key_steps && settings.has_numeric_keys) key += " numeric";
+    if (schema.has_key() && settings.keys_have_schema)
+        key += struct_name_of(full_name(table, options), options);
     for (const auto& each : schema.key()) {
         key += '\n' + field_name_of(table.columns[each.index].name, options) + ' ' +
                std::to_string(std::to_underlying(each.with.is));
+        if (settings.has_numeric_keys && each.with.is == cdc::form::decimal_fixed)
+            key += " numeric";
         key += key_rule_text(each, settings.keys_have_schema);
         if (settings.keys_have_schema) key += schema_text(table.columns[each.index], each, options);
     }

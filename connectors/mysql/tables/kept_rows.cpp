@@ -32,7 +32,7 @@ bool kept_rows::may_exist(const table_state& table) const {
     const auto kept = cdc::operation_bit('d') | cdc::operation_bit('w');
     return table.topic.has_records &&
            (((table.topic.skipped | steps.skipped) & kept) != 0 || options.skipped.contains('d') ||
-            !table.topic.filter_steps.empty());
+            table.topic.lacks_key_changes || !table.topic.filter_steps.empty());
 }
 
 void kept_rows::check_definition(const table_state& table, std::span<const std::uint16_t> key,

@@ -89,7 +89,7 @@ void later_masks::note_lost_name(const table_state& table) const {
 }
 
 // The read cannot overwrite the rows that the statement has removed from the table.
-void later_masks::note_skipped_truncate(const table_state& table) const {
+void later_masks::note_skipped_removal(const table_state& table) const {
     if (table.masks.is_unread) report_kept_rows(table);
 }
 

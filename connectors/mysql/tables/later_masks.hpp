@@ -20,8 +20,8 @@ class later_masks {
     void note_alter(table_state& table, const statement& parsed) const;
     // The table or a column is renamed or dropped.
     void note_lost_name(const table_state& table) const;
-    // The options have left out a TRUNCATE.
-    void note_skipped_truncate(const table_state& table) const;
+    // The options have left out a TRUNCATE, or a change of a key.
+    void note_skipped_removal(const table_state& table) const;
     // A row has had data::masked_header.
     void forget_header(table_state& table) const;
 

@@ -42,7 +42,7 @@ void follow_renamed_values(task_state& task, const table_name& name, const state
     auto* table = task.tables.find_known(name);
     if (table == nullptr) return;
     auto before = delivered_columns(task, *table);
-    // A table that has returned to the capture has records, but no definition yet.
+    // Without a snapshot, a table is assumed to have records before it has a definition.
     if (!table->definition && !table->ddl.is_created && table->topic.has_any_records()) {
         for (const auto& each : parsed.renamed_columns)
             add_column(task, *table, each.first, before);
@@ -60,6 +60,11 @@ void follow_renamed_values(task_state& task, const table_name& name, const state
 }
 
 void pass_renamed_values(task_state& task, const table_state& former, const table_name& name) {
+    if (former.name != name && (former.masks.has_former_name || former.topic.has_any_records())) {
+        auto& renamed = task.tables.entry(name);
+        renamed.masks.has_former_name = true;
+        task.tables.note_change(renamed);
+    }
     if (!task.settings.has_column_rules()) return;
     auto values = delivered_columns(task, former);
     auto* table = values.empty() ? task.tables.find_known(name) : &task.tables.entry(name);
@@ -77,6 +82,12 @@ void pass_renamed_values(task_state& task, const table_state& former, const tabl
     table->masks.renamed_values = std::move(values);
     if (table->is_present) report_renamed_values(task, *table);
     task.tables.note_change(*table);
+}
+
+void follow_return(task_state& task, table_state& table) {
+    if (task.settings.has_column_rules() && !table.is_dropped)
+        table.masks.renamed_values = delivered_columns(task, table);
+    report_renamed_values(task, table);
 }
 
 void report_renamed_values(task_state& task, table_state& table) {

@@ -13,6 +13,9 @@ void follow_renamed_values(task_state& task, const table_name& name, const state
 // Follows the rename of a table, after its other effects. `former` is its state before them.
 void pass_renamed_values(task_state& task, const table_state& former, const table_name& name);
 
+// For a table that returns to the capture, before it loses its definition.
+void follow_return(task_state& task, table_state& table);
+
 // Reports each renamed column of which the rules now show less.
 void report_renamed_values(task_state& task, table_state& table);
 

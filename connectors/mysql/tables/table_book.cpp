@@ -74,9 +74,8 @@ void table_book::add_read(table_state& table, pending_read read) {
     }
     has_new_load_ = true;
     // The result of a running read of the definition must not pass for that of the next read.
-    if (std::erase_if(reads, [](const auto& each) { return each.kind == read_kind::definition; }) >
-        0)
-        ++table.epoch;
+    const auto is_definition = [](const auto& each) { return each.kind == read_kind::definition; };
+    if (is_runnable(read) && std::erase_if(reads, is_definition) > 0) ++table.epoch;
     if (read.is_required()) {
         // It replaces an unfinished one, whose rows may be outdated.
         if (!reads.empty() && reads.front().is_required()) {

@@ -9,6 +9,7 @@
 #include "connectors/mysql/tables/definition.hpp"
 #include "connectors/mysql/tables/hidden_columns.hpp"
 #include "connectors/mysql/tables/key_values.hpp"
+#include "connectors/mysql/tables/takeover_backlog.hpp"
 #include "connectors/mysql/values/cell_text.hpp"
 #include "connectors/mysql/values/relation_of.hpp"
 
@@ -113,6 +114,7 @@ void table_events::adopt(table_state& table, const table_definition& definition,
     const auto& options = task_.settings.events;
     table.record_key = record_key(*table.relation, options);
     if (is_first) follow_earlier_ddl(table, ddl);
+    if (is_first) report_taken_keys(task_, table);
     note_hidden_columns(table, options.columns);
     const auto is_used = [&](const auto& each) { return matches_rule(table, each.second); };
     if (std::erase_if(task_.rule_problems, is_used) > 0) task_.tables.note_status(table);
@@ -201,8 +203,7 @@ bool table_events::note_route(table_state& table, const cdc::relation& relation)
 
 void table_events::note_left_topic(const table_state& table) {
     if (table.is_present || !table.topic.has_records || table.topic.destinations.empty()) return;
-    const auto& last = table.topic.destinations.back();
-    left_topics_.emplace(last.substr(0, last.find(' ')), table.name);
+    left_topics_.emplace(table.topic.last_topic(), table.name);
 }
 
 void table_events::follow_left_topic(table_state& table) {
@@ -317,6 +318,7 @@ void table_events::truncate(table_state& table) {
         if (!passes) return;
     }
     table.topic.skipped = 0;
+    table.topic.lacks_key_changes = false;
     table.topic.was_truncated |= table.topic.has_records;
     table.topic.has_records = table.topic.has_changes = false;
     end_difference(table);
@@ -556,7 +558,10 @@ void table_events::follow_options(table_state& table) {
         resumed &= ~cdc::operation_bit(each);
     if (settings.events.format == cdc::event_format::flat) resumed &= ~cdc::operation_bit('t');
     table.topic.skipped &= ~resumed;
-    const bool keeps_rows = (resumed & (cdc::operation_bit('d') | cdc::operation_bit('t'))) != 0;
+    auto removals = cdc::operation_bit('d') | cdc::operation_bit('t');
+    if (table.topic.lacks_key_changes) removals |= cdc::operation_bit('u');
+    if ((resumed & cdc::operation_bit('u')) != 0) table.topic.lacks_key_changes = false;
+    const bool keeps_rows = (resumed & removals) != 0;
     if (resumed != 0)
         repair(table, keeps_rows ? row_effect::replaces_rows : row_effect::changes_values,
                "has had changes that skipped.operations left out");
@@ -567,7 +572,9 @@ void table_events::follow_options(table_state& table) {
     if (row == table.topic.row_digest && key == table.topic.key_digest) return;
     later_masks_.follow_options(table);
     const bool lacks_deletes = note_route(table, relation);
-    const bool has_other_keys = std::exchange(table.topic.key_digest, key) != key;
+    // A step may copy any column into the key.
+    const bool has_other_keys = std::exchange(table.topic.key_digest, key) != key ||
+                                kept_rows_.steps_of(table).copies_to_key;
     const auto effect =
         lacks_deletes || has_other_keys ? row_effect::replaces_rows : row_effect::changes_values;
     // The former topic may have rows although the last one has none.

@@ -40,6 +40,7 @@ class table_events {
     cdc::relation describe(const table_state& table);
     // The columns of its record key. The table has a definition.
     std::vector<std::uint16_t> key_of(const table_state& table);
+    const cdc::key_steps& steps() const { return steps_; }
     const kept_rows& kept() const { return kept_rows_; }
     const later_masks& masks() const { return later_masks_; }
 

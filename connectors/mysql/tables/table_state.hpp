@@ -101,8 +101,9 @@ struct topic_state {
     std::vector<std::string> destinations = {};  // of the records; the present one is last
     std::vector<std::string> filter_steps = {};  // the steps of `smt` that may have dropped some
     std::uint32_t skipped = 0;                   // the cdc::operation_bit of each that it lacks
-    std::string filter_digest = {};              // of the snapshot.filter of the last read
-    bool has_skipped_rows = false;               // a repair may have left out rows that it had
+    bool lacks_key_changes = false;  // among the skipped updates, so copies keep the former keys
+    std::string filter_digest = {};  // of the snapshot.filter of the last read
+    bool has_skipped_rows = false;   // a repair may have left out rows that it had
     // The source has seen a primary or unique key on this table, or on an earlier one of its name.
     bool had_key = false;
     // After a takeover, a statement seemed to keep the key because the catalog had a primary one.
@@ -112,6 +113,10 @@ struct topic_state {
     bool has_extra_rows = false;  // only a truncate event removes the difference
     bool is_unfinished = false;   // its last read of all rows was stopped or paused
 
+    // `destinations` is not empty.
+    std::string last_topic() const {
+        return destinations.back().substr(0, destinations.back().find(' '));
+    }
     // Also counts the records before a truncate event.
     bool has_any_records() const { return has_records || was_truncated; }
 };
@@ -202,7 +207,7 @@ struct table_state {
         return is_present || topic.has_any_records() || topic.definition_count > 0 ||
                !rules.hidden_columns.empty() || !rules.table_aliases.empty() ||
                !rules.column_aliases.empty() || !masks.renamed_values.empty() ||
-               !foreign_keys.empty();
+               masks.has_former_name || !foreign_keys.empty();
     }
 };
 

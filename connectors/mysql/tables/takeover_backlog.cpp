@@ -116,6 +116,21 @@ bool has_unknown_key(const task_state& task, const table_state& table) {
     return task.stored.taken_at && !table.definition;
 }
 
+void report_taken_keys(task_state& task, const table_state& table) {
+    if (!task.stored.taken_at || !table.topic.has_records ||
+        task.settings.events.format == cdc::event_format::exact)
+        return;
+    for (const auto index : table.record_key) {
+        const auto& column = table.definition->columns[index];
+        const bool has_fraction = column.kind == column_kind::timestamp && column.scale > 0;
+        if (has_fraction || column.kind == column_kind::float32)
+            task.note_doubt(
+                "column " + column.name + " of table " + table.name.text() +
+                " is in the key, and Debezium may write values of its type differently. Rows with "
+                "such keys change partitions, and tombstones miss them");
+    }
+}
+
 result<> suspect_new_key(task_state& task, table_state& table, statement& parsed) {
     if (!table.topic.has_records) return {};
     if (table.definition) {

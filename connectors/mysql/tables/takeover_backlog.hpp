@@ -10,6 +10,9 @@ namespace weir::connectors::mysql {
 // Whether any column may be a part of the key of the former connector's records.
 bool has_unknown_key(const task_state& task, const table_state& table);
 
+// For a table's first definition. Reports key types whose values Debezium writes differently.
+void report_taken_keys(task_state& task, const table_state& table);
+
 // Marks an ALTER that may give the table's records another key. Blocks.
 result<> suspect_new_key(task_state& task, table_state& table, statement& parsed);
 

@@ -281,14 +281,7 @@ std::string flaw_of_edit(const source_settings& settings, const stored_position&
 std::string find_lifted_step(const source_settings& settings, std::span<const moved_table> moved) {
     const key_steps steps(settings.key_steps, settings.events);
     for (const auto& each : moved) {
-        const auto now = steps.of_topic(each.topic).masks;
-        for (const auto& omission : steps.of_topic(each.former_topic).masks) {
-            if (std::ranges::count(now, omission) > 0) continue;
-            return "the predicate of a mask or filter in `smt` matches " + each.former_topic +
-                   " but not " + each.topic +
-                   ", the table's new topic, so the data that the step "
-                   "should leave out would be written; change the pattern, or remove the step";
-        }
+        if (auto why = steps.find_lifted(each.former_topic, each.topic); !why.empty()) return why;
     }
     return {};
 }
