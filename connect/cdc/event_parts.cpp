@@ -5,6 +5,14 @@
 #include "connect/data/row_form.hpp"
 
 namespace weir::connect::cdc {
+namespace {
+
+const weir_value* find_in_source(const weir_record& record, std::string_view name) {
+    const auto* source = data::find_field(data::row_form(record.value).event(), "source");
+    return source == nullptr ? nullptr : data::find_field(*source, name);
+}
+
+}  // namespace
 
 bool has_header(const weir_record& record, std::string_view name) {
     return std::ranges::any_of(
@@ -21,11 +29,31 @@ std::string_view header_text(const weir_record& record, std::string_view name) {
 }
 
 std::string_view source_member(const weir_record& record, std::string_view name) {
-    const auto* source = data::find_field(data::row_form(record.value).event(), "source");
-    const auto* found = source == nullptr ? nullptr : data::find_field(*source, name);
+    const auto* found = find_in_source(record, name);
     const bool has_text =
         found != nullptr && (found->kind == WEIR_STRING || found->kind == WEIR_JSON);
     return has_text ? data::text(*found) : "";
+}
+
+bool is_from_mysql(const weir_record& record) {
+    const auto connector = source_member(record, "connector");
+    return connector == "mysql" || connector == "mariadb";
+}
+
+std::string change_position(const weir_record& record) {
+    std::string out;
+    for (const auto* name : {"lsn", "file", "pos", "row"}) {
+        const auto* found = find_in_source(record, name);
+        if (found != nullptr && (found->kind == WEIR_INT32 || found->kind == WEIR_INT64))
+            out += std::to_string(found->of.integer);
+        out.append(source_member(record, name)).append(" ");
+    }
+    return out;
+}
+
+bool may_repeat_key(const weir_record& record) {
+    return !data::row_form(record.key).is_absent() && data::row_form(record.value).op() == 'r' &&
+           source_member(record, "snapshot") == "incremental" && is_from_mysql(record);
 }
 
 }  // namespace weir::connect::cdc

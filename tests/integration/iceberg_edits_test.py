@@ -268,6 +268,22 @@ def key_column_that_is_renamed_without_definitions(lake):
 
 
 @full_scenario
+def reset_of_several_partitions_behind_an_unwrap(lake):
+    """The first row's header must not discard the rows that other partitions have brought."""
+    lake.source("create table t(id int primary key, n int);"
+                "insert into t select g, 0 from generate_series(100, 1, -1) g")
+    lake.capture({"primary.key.mode": "record_key", "table": "public.t",
+                  "smt": [{"type": "ExtractNewRecordState"}]},
+                 {"format": "debezium", "delivery": "at_least_once", "partitions": 4,
+                  "skipped.operations": "u"})
+    lake.shows("t", [(each, 0) for each in range(1, 101)])
+    lake.source("update t set n = 1")
+    done = weir("reset", "shop", "--yes", "--file", lake.weir.file)
+    assert done.returncode == 0, done
+    lake.shows("t", [(each, 1) for each in range(1, 101)])
+
+
+@full_scenario
 def key_with_fewer_columns(lake):
     def typed(**row):
         fields = [{"field": each, "type": "int32"} for each in row]

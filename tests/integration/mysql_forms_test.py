@@ -127,7 +127,7 @@ def a_table_must_not_move_out_of_the_reach_of_a_mask(shop):
 
 
 @scenario
-def the_first_change_after_a_reset_announces_the_new_rows(shop):
+def a_read_after_changes_does_not_announce_the_reset(shop):
     """A sink discards its rows at the header, so a later read must not have it."""
     shop.source("create table t(id int primary key); insert into t values (1)")
     shop.capture = {"format": "debezium", "tombstones.on.delete": False}
@@ -141,10 +141,9 @@ def the_first_change_after_a_reset_announces_the_new_rows(shop):
     shop.settle()
     done = weir("snapshot", "shop", "shop.t", "--where", "id = 1", "--file", shop.weir.file)
     assert done.returncode == 0, done
-    marked = has_header(shop, "t", "__weir.reloaded")
-    ops = [each["op"] for each in shop.events("t")]
-    assert marked.count(True) == 1 and marked.index(True) == ops.index("t") + 1, (ops, marked)
-    assert ops[-1] == "r", ops
+    assert [each["op"] for each in shop.events("t")][-4:] == ["t", "c", "c", "r"]
+    assert not any(has_header(shop, "t", "__weir.reloaded"))
+    assert any(has_header(shop, "marks", "__weir.reloaded"))
 
 
 @scenario

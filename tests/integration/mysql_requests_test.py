@@ -9,7 +9,8 @@ from node import WEIR
 from pipeline_process import weir
 from postgres_capture import component
 from reading import read_to_end
-from sync_pair import scenario
+from sync_edits import problem
+from sync_pair import EVOLVING, scenario
 
 SIGNALS = "create table signals(id varchar(42) primary key, type varchar(32), data text);"
 LACKS_RECORDS = "it lacks the records"
@@ -265,6 +266,21 @@ def a_waiting_signal_does_not_delay_a_repair(shop):
     shop.after_backlog(f"""insert into signals values ('a', 'execute-snapshot', '{data}'),
         ('b', 'pause-snapshot', null); alter table items drop s, add s varchar(20);"""
                        + signal("c", "n = 20"), "items")
+
+
+@lake_scenario
+def a_read_is_a_problem_if_the_sinks_ignore_the_key(shop):
+    shop.source("create table big(id int primary key); insert into big values (1)")
+    keyless = {"from": ["shop.shop.big"], "primary.key.mode": "none"}
+    shop.more = shop.sink("copy", {**EVOLVING, **keyless}) + component(
+        "sink", "lake", {**keyless, "commit.every": "100ms", "warehouse": shop.weir.path("lake")},
+        "iceberg")
+    shop.run()
+    shop.expect("select id from shop.big", 1)
+    assert "record key" not in shop.weir.page("/health")
+    request(shop)
+    for each in "copy", "lake":
+        problem(shop, each, "may have repeated .* without their record key")
 
 
 main()

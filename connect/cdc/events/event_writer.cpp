@@ -122,9 +122,9 @@ class event_writer::state {
             mark(connect::data::masked_header, memory_.copy(place.masked));
         if (!place.redefined.empty() && records_.size() > first)
             mark(connect::data::redefined_header, memory_.copy(place.redefined));
-        // Readers discard their rows at this header, so even a change must not precede it.
-        if (!reloading_.empty() && records_.size() > first && ends_with_row(change) &&
-            reloading_.erase(std::string(table_->topic())) > 0)
+        // Readers discard their rows at this header, so no row has it if a change has come first.
+        if (!reloading_.empty() && records_.size() > first && change.op != operation::remove &&
+            reloading_.erase(std::string(table_->topic())) > 0 && change.op == operation::read)
             mark(connect::data::first_row_header);
         return refusal;
     }
@@ -435,13 +435,6 @@ class event_writer::state {
             if (each.why == no_placeholder) images.unchanged.push_back(each.column);
         }
         records_.back().value.schema = table_->schema_marking(images);
-    }
-
-    // Whether the last record of a written change has a row.
-    bool ends_with_row(const row_change& change) const {
-        if (change.op != operation::update) return change.op != operation::remove;
-        return !options_.skips_in_key_changes || !options_.skipped.contains('c') ||
-               !key_differs(change);
     }
 
     // Returns whether the options leave out this part of a key change, and notes that.

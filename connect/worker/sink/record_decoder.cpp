@@ -267,6 +267,8 @@ bool record_decoder::take_own_header(const kafka::header& header) {
         side->schema_header = base::as_text(header.value.value_or(base::bytes_view()));
         return true;
     }
+    // The sink would discard its rows again, also those that other partitions have brought since.
+    if (header.key == data::first_row_header) return announced_topics_.contains(message_->topic);
     return header.key == data::order_header;
 }
 
@@ -318,6 +320,7 @@ record_decoder::decoded record_decoder::transformed(const kafka::message& from,
     const bool drops_reload = kept && !*kept && announces_reloads_ &&
                               operation_of(*original) == "t" && data::begins_snapshot(*original);
     if (drops_reload) {
+        announced_topics_.emplace(from.topic);
         record = unchanged;
         record.value.count = 0;  // so that only routers act on it
         kept = tools_.transform->route(record, memory_);

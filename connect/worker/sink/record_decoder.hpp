@@ -97,6 +97,7 @@ class record_decoder {
     part value_;
     step_warnings warnings_;
     bool announces_reloads_ = false;
+    std::set<std::string, std::less<>> announced_topics_;  // their rows need no such header
     bool has_transformed_change_ = false;
     core::record_kind original_kind_ = core::record_kind::other;
     weir_value original_ = data::make_null();

@@ -13,9 +13,11 @@
 namespace weir::connectors::iceberg {
 namespace {
 
+using connect::cdc::change_position;
 using connect::cdc::has_header;
 using connect::cdc::has_unchanged;
 using connect::cdc::header_text;
+using connect::cdc::may_repeat_key;
 using connect::cdc::source_member;
 using data::row_form;
 
@@ -364,6 +366,10 @@ routed<> record_router::add_row(const input& in) {
     if (!row) return bad_record(row.error());
     if (!mapping.shape().key.empty() && mapping.identity().has_key(*row))
         return add_keyed(in, mapping, *row);
+    if (mapping.shape().may_change_rows() && may_repeat_key(in.record))
+        target.note_problem(
+            "a read may have repeated its rows, because the sink writes them without their record "
+            "key; set primary.key.mode = \"record_key\", and write a new table");
     writes.awaits_create = false;
     row_write write{.after = *row};
     if (value.is_event() && value.op() == 'u' && mapping.shape().may_change_rows()) {
@@ -394,7 +400,7 @@ routed<> record_router::add_keyed(const input& in, row_mapping& mapping, sink_ro
     // The delete of a key change is queued only now, together with its create.
     const bool is_move = std::exchange(writes.awaits_create, false) &&
                          has_header(in.record, "__debezium.oldkey") &&
-                         source_member(in.record, "lsn") == in.to.moved_at;
+                         change_position(in.record) == in.to.moved_at;
     if (is_move) {
         write.before = writes.take_last_delete();
     } else if (mapping.shape().is.keys == key_mode::record_value &&
@@ -453,7 +459,7 @@ routed<> record_router::add_delete(const input& in) {
     if (!mapping.identity().has_key(*row)) return {};
     writes.keyed.push_back({.before = *row});
     writes.awaits_create = shape.is.is_event && has_header(in.record, "__debezium.newkey");
-    if (writes.awaits_create) in.to.moved_at = source_member(in.record, "lsn");
+    if (writes.awaits_create) in.to.moved_at = change_position(in.record);
     return {};
 }
 

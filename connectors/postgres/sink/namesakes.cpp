@@ -91,11 +91,6 @@ database_result<void> follow_format(table_set& tables, table_feed& feed, std::in
     return {};
 }
 
-bool is_from_mysql(const weir_record& record) {
-    const auto connector = source_member(record, "connector");
-    return connector == "mysql" || connector == "mariadb";
-}
-
 database_result<void> check_folded_names(sql_session& target, table_set& tables, table_feed& feed,
                                          const outline_change& change) {
     const auto found = find_folded_namesake(target, tables, feed, change);

@@ -17,8 +17,6 @@ void report_merged_sources(table_set& tables, table_feed& feed);
 // For an event of the feed: notes which of its table's copies no longer gets the changes.
 database_result<void> follow_format(table_set& tables, table_feed& feed, std::int64_t record_ms);
 
-bool is_from_mysql(const weir_record& record);
-
 // Postgres folds unquoted names to lower case, and MySQL does not. Reports a table or column that
 // the change would create beside such a namesake.
 database_result<void> check_folded_names(sql_session& target, table_set& tables, table_feed& feed,

@@ -114,10 +114,9 @@ database_result<void> record_router::add_event(const weir_record& record, std::s
     const auto feed = tables_.feed_for(
         {data::view(record.topic), source_member(record, "schema"), source_member(record, "table")},
         true);
-    const bool completes_move =
-        topic.held && op == 'c' && feed == topic.held->feed &&
-        has_header(record, "__debezium.oldkey") &&
-        source_member(record, "lsn") == source_member(topic.held->record, "lsn");
+    const bool completes_move = topic.held && op == 'c' && feed == topic.held->feed &&
+                                has_header(record, "__debezium.oldkey") &&
+                                change_position(record) == change_position(topic.held->record);
     if (completes_move) {
         auto added = add_row({record, index, **feed}, &topic.held->record);
         topic.held.reset();
@@ -251,6 +250,12 @@ void record_router::note_keyless_rows(const routed& input, const std::vector<std
                                       bool is_keyed) {
     auto& feed = input.feed;
     if (!is_keyed) tables_.notes().set(*feed.noted, &table_note::has_keyless_rows);
+    if (!is_keyed && feed.noted->is_copy && may_repeat_key(input.record))
+        tables_.notes().note_difference(*feed.noted,
+                                        "a read may have repeated rows of table " +
+                                            feed.noted->stored.target.text() +
+                                            ", because the sink writes them without their record "
+                                            "key; set primary.key.mode = \"record_key\", and ");
     if (options_.keys == key_mode::none || !feed.outline || feed.outline->is_exact) return;
     // The first row of a snapshot may have a key although later ones have a null in it.
     const auto is_nullable = [&](std::size_t column) {

@@ -16,6 +16,7 @@ struct test_event {
     int id;
     std::string members = {};  // of the row, after the id; of a definition, its columns
     std::string header = {};
+    int row = 0;  // in its binlog event
 };
 
 class sink_on_server : public testing::Test {
@@ -48,9 +49,8 @@ class sink_on_server : public testing::Test {
         std::vector<weir_record> records;
         for (const auto& each : events) {
             const auto row = R"({"id":)" + std::to_string(each.id);
-            auto value =
-                std::string(R"({"source":{"connector":"x","schema":"public","table":"t"},"op":")") +
-                each.op + "\",";
+            auto value = R"({"source":{"connector":"x","schema":"public","table":"t","row":)" +
+                         std::to_string(each.row) + R"(},"op":")" + each.op + "\",";
             if (each.op == 's')
                 value += R"("after":null,"definition":{"version":1,"key":["id"],)"
                          R"("columns":[{"name":"id","attnum":1,"type":"integer"},)" +
@@ -120,6 +120,15 @@ TEST_F(sink_on_server, a_key_change_survives_a_commit_and_a_restart_between_its_
               ".");
     EXPECT_EQ(commit(), "");
     EXPECT_EQ(table(), "(2,large,mine)(5,five,)");
+}
+
+TEST_F(sink_on_server, the_halves_of_two_key_changes_are_no_pair) {
+    run("CREATE TABLE t (id int PRIMARY KEY, own text); INSERT INTO t VALUES (1, 'mine')");
+    start();
+    EXPECT_EQ(put({{'d', 1, "", "__debezium.newkey", 0}, {'c', 102, "", "__debezium.oldkey", 1}}),
+              "..");
+    EXPECT_EQ(commit(), "");
+    EXPECT_EQ(table(), "(102,)");
 }
 
 TEST_F(sink_on_server, the_second_of_two_writers_is_refused) {
