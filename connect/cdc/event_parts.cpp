@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "connect/data/reload_headers.hpp"
 #include "connect/data/row_form.hpp"
 
 namespace weir::connect::cdc {
@@ -52,8 +53,10 @@ std::string change_position(const weir_record& record) {
 }
 
 bool may_repeat_key(const weir_record& record) {
-    return !data::row_form(record.key).is_absent() && data::row_form(record.value).op() == 'r' &&
-           source_member(record, "snapshot") == "incremental" && is_from_mysql(record);
+    if (data::row_form(record.key).is_absent() || data::row_form(record.value).op() != 'r')
+        return false;
+    return has_header(record, data::repeated_load_header) ||
+           (source_member(record, "snapshot") == "incremental" && is_from_mysql(record));
 }
 
 }  // namespace weir::connect::cdc

@@ -10,8 +10,9 @@ namespace weir::connect::data {
 
 // On the truncate event, if the table's rows have keys. The event itself has none.
 inline constexpr std::string_view keyed_rows_header = "__weir.keyed";
-// On the first row after that event, for readers whose transforms drop truncates. A sink of rows
-// also gets it on an empty record in place of the dropped event, with the topic after its routers.
+// On the first row after that event unless it is a change, for readers whose transforms drop
+// truncates. A sink of rows gets it on an empty record in place of the dropped event instead, with
+// the topic after its routers.
 inline constexpr std::string_view first_row_header = "__weir.reloaded";
 // That header's value on the empty record, if the sink's routers choose a topic for each row.
 inline constexpr std::string_view any_topic = "*";
@@ -19,6 +20,8 @@ inline constexpr std::string_view any_topic = "*";
 inline constexpr std::string_view partial_load_header = "__weir.partial";
 // On the first row of a back-fill of a table without a key, if no truncate event precedes it.
 inline constexpr std::string_view keyless_load_header = "__weir.keyless";
+// On the first row of a snapshot that starts over without a truncate event, if the table has a key.
+inline constexpr std::string_view repeated_load_header = "__weir.repeated";
 // On a change that precedes the first load of its table, or begins a table that needs none. Only in
 // formats without definitions.
 inline constexpr std::string_view early_change_header = "__weir.early";

@@ -29,5 +29,7 @@ inline constexpr const char* key_routing_setting = "node.key_routing";
 inline constexpr const char* key_decimals_setting = "node.key_decimals";
 // For any source: present if it has start_offsets, so that its keys must equal Connect's.
 inline constexpr const char* key_takeover_setting = "node.key_takeover";
+// For any source: present if readers cannot order the records of a topic's partitions.
+inline constexpr const char* unordered_setting = "node.key_unordered";
 
 }  // namespace weir::sdk

@@ -284,6 +284,20 @@ def reset_of_several_partitions_behind_an_unwrap(lake):
 
 
 @full_scenario
+def reset_is_a_problem_with_a_table_per_row(lake):
+    lake.source("""create table t(id int primary key, kind text);
+        insert into t values (1, 'tool'), (2, 'tool')""")
+    lake.capture({"primary.key.mode": "record_key", "table": "public.{topic}",
+                  "smt": [{"type": "ExtractNewRecordState", "route.by.field": "kind"}]},
+                 {"format": "debezium"})
+    lake.shows("tool", [(1, "tool"), (2, "tool")])
+    assert lake.is_healthy()
+    done = weir("reset", "shop", "--yes", "--file", lake.weir.file)
+    assert done.returncode == 0, done
+    lake.problem("may keep rows that the new snapshot")
+
+
+@full_scenario
 def key_with_fewer_columns(lake):
     def typed(**row):
         fields = [{"field": each, "type": "int32"} for each in row]

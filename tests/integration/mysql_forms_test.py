@@ -4,7 +4,7 @@ from mysql_pipeline import GATE, ITEMS, main, numbers
 from pipeline_process import weir
 from reading import read_to_end
 from sync_edits import effects, problem, reset
-from sync_pair import scenario
+from sync_pair import EVOLVING, scenario
 
 
 def has_header(shop, table, name):
@@ -152,6 +152,28 @@ def each_further_snapshot_of_a_table_without_a_key_is_marked(shop):
     edit(shop, "t", {"snapshot.mode": "always"}, {})
     shop.await_events("t", 2)
     assert has_header(shop, "t", "__weir.keyless") == [False, True]
+
+
+@scenario
+def a_repeated_snapshot_is_a_problem_without_the_key(shop):
+    shop.source(ITEMS)
+    shop.capture = {"format": "debezium", "snapshot.mode": "always"}
+    shop.more = shop.sink("copy", {**EVOLVING, "primary.key.mode": "none"})
+    shop.run()
+    shop.expect("select id from public.items", 1, 2, 3)
+    assert not shop.weir.trace("copy")
+    shop.restart()
+    problem(shop, "copy", "may have repeated rows of table public.items")
+
+
+@scenario
+def a_truncate_without_an_order_is_a_problem(shop):
+    shop.source(ITEMS)
+    shop.capture = {"delivery": "at_least_once", "partitions": 4}
+    shop.start_copy("items")
+    assert not shop.source_problems()
+    shop.source("truncate items")
+    shop.reports("cannot order the truncate event of table shop.items")
 
 
 main()

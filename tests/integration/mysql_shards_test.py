@@ -126,4 +126,18 @@ def a_shared_copy_follows_a_wider_type_and_a_new_column(shop):
     shop.expect("select m from shop.items where m is not null", 1, 101)
 
 
+@scenario
+def two_databases_in_one_topic_do_not_merge_in_silence(shop):
+    shop.source(ITEMS + "create database west; create table west.items like items")
+    shop.cleanup.callback(shop.server.sql, "drop database west")
+    shop.capture = {"format": "debezium", "tables": ["*.items"], "topic": "shop.{table}"}
+    shop.more = shop.sink("copy", EVOLVING)
+    shop.run()
+    shop.expect("select id from public.items", 1, 2, 3)
+    assert not shop.weir.trace("copy")
+    shop.restart()
+    shop.source("insert into west.items values (1, 0, 'z')")
+    shop.until(lambda: "tables of several databases" in shop.weir.page("/health"), "the problem")
+
+
 main()

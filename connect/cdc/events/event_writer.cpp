@@ -116,6 +116,8 @@ class event_writer::state {
             mark(records_[first], connect::data::early_change_header, table_->topic());
         if (place.begins_keyless_load && records_.size() > first)
             mark(connect::data::keyless_load_header);
+        if (place.repeats_load && records_.size() > first)
+            mark(connect::data::repeated_load_header);
         if (!place.excluded.empty() && records_.size() > first)
             mark(connect::data::excluded_header, memory_.copy(place.excluded));
         if (!place.masked.empty() && records_.size() > first)

@@ -79,6 +79,7 @@ struct change_place {
     bool is_partial = false;           // the row is of a back-fill with a condition
     bool precedes_load = false;        // see data::early_change_header
     bool begins_keyless_load = false;  // see data::keyless_load_header
+    bool repeats_load = false;         // see data::repeated_load_header
     std::string_view excluded = {};    // the value of the row's excluded_header; empty: none
     std::string_view masked = {};      // see data::masked_header
     std::string_view redefined = {};   // see data::redefined_header

@@ -101,6 +101,10 @@ routed<> record_router::add(const weir_record& record, std::size_t index) {
     if (value.is_event() && op == 'm') return {};
     const auto input_topic = context_.waits.host().input_topic(record, index);
     const bool is_reloaded = follows_dropped_truncate(record);
+    if (value.is_absent() && header_text(record, data::first_row_header) == data::any_topic) {
+        note_spread_reload(record, std::string(input_topic));
+        return {};
+    }
     if (value.is_absent() && !is_reloaded) return add_tombstone(record, index, input_topic);
     record_origin origin{data::view(record.topic)};
     if (value.is_event()) add_source(value.event(), origin);
@@ -122,6 +126,20 @@ routed<> record_router::add(const weir_record& record, std::size_t index) {
         done = op == 'd' && (value.is_event() || has_keys) ? add_delete(in) : add_row(in);
     if (!done && !done.error().is_bad_record) return failure_of(in.to.name, done.error());
     return done;
+}
+
+// The sink's steps choose a table for each row, so it cannot tell which rows a new snapshot
+// replaces.
+void record_router::note_spread_reload(const weir_record& record, const std::string& input_topic) {
+    if (!takes_keys_from_records(options_)) return;
+    for (auto* each : tables_.tables_of(input_topic)) {
+        const auto stored = each->ledger.offsets.find({input_topic, record.partition});
+        const bool is_known =
+            stored != each->ledger.offsets.end() && record.offset < stored->second.next;
+        if (is_known || each->is_empty()) continue;
+        each->note_problem("it may keep rows that the new snapshot in topic " + input_topic +
+                           " lacks; delete that topic, reset its source, and then reset the sink");
+    }
 }
 
 // Compaction may have removed the delete event before a tombstone.

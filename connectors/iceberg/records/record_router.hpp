@@ -54,6 +54,7 @@ class record_router {
     static bool is_applied(const input& in);
     routed<> add_tombstone(const weir_record& record, std::size_t index,
                            std::string_view input_topic);
+    void note_spread_reload(const weir_record& record, const std::string& input_topic);
     routed<> define(const input& in);
     bool has_several_sources(const table& target) const;
     routed<> truncate(const input& in);

@@ -385,6 +385,8 @@ void backfill::write_rows() {
         place.redefined = begins_reread && is_exact ? connect::data::all_rows : "";
         place.begins_keyless_load =
             begins_load && table.topic.has_records && table.record_key.empty();
+        place.repeats_load =
+            begins_load && !begins_reread && table.topic.has_records && !table.record_key.empty();
         with_.events.before_row(table, row);
         if (!task.writer
                  ->row({.op = cdc::operation::read, .of = table.relation.get(), .after = row},

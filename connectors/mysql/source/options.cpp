@@ -203,6 +203,7 @@ class settings_reader : cdc::option_reader {
         out_.key_form = from_.text(sdk::key_converter_setting);
         out_.keys_have_schema =
             out_.key_form == "json_schema" || from_.boolean(sdk::avro_keys_setting);
+        out_.is_unordered = from_.has(sdk::unordered_setting);
         out_.has_numeric_keys = from_.has(sdk::key_decimals_setting);
         out_.row_form = from_.text(sdk::key_steps_setting);
         const auto all = base::json::value::parse(out_.row_form).value_or(base::json::value());

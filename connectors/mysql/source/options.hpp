@@ -44,6 +44,7 @@ struct source_settings {
     snapshot_settings snapshot;
     cdc::signal_settings signals;
     cdc::gap_action on_gap = cdc::gap_action::refuse;
+    bool is_unordered = false;  // see sdk::unordered_setting
     bool rereads_cascades = false;
     bool reports_locked_writes = true;
     bool accepts_differences = false;

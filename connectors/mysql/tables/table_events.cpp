@@ -288,6 +288,10 @@ void table_events::write_definition(table_state& table, const std::string& json,
 
 // Unwrapping drops the event too. After a reset, the worker reports that itself.
 bool table_events::check_truncate(table_state& table) {
+    if (task_.settings.is_unordered)
+        task_.note_doubt("readers cannot order the truncate event of table " + table.name.text() +
+                         " among the other partitions, so copies may lack rows or keep removed "
+                         "ones; set delivery = \"exactly_once\", and reset the source");
     const auto& options = task_.settings.events;
     const auto steps = kept_rows_.steps_of(table);
     const bool unwraps = (steps.skipped & cdc::operation_bit('t')) != 0;

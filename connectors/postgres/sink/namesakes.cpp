@@ -62,6 +62,25 @@ void report_shared_table(table_set& tables, table_feed& feed) {
 }
 
 // A source whose topics were renamed has two feeds too, but they have the same origin.
+void report_merged_databases(table_set& tables, table_feed& feed, const weir_record& record) {
+    if (!feed.stored.source.schema.empty() || !tables.options().has_default_table) return;
+    auto& known = feed.noted->note.database;
+    const auto database = source_member(record, "db");
+    if (database == known || !feed.noted->is_copy || !is_from_mysql(record)) return;
+    if (!known.empty()) {
+        tables.notes().note_difference(
+            *feed.noted, "topic " + feed.stored.topic +
+                             " has tables of several databases, so rows with the same key "
+                             "overwrite each other in " +
+                             feed.stored.target.text() +
+                             "; add {database} to the source's topic and set table = \"{topic}\" "
+                             "to separate them, or set table = \"{table}\" to merge them, ");
+        return;
+    }
+    known = database;
+    tables.notes().note_change(*feed.noted);
+}
+
 void report_merged_sources(table_set& tables, table_feed& feed) {
     const auto source_of = [](const table_feed& each) {
         const std::string_view origin = each.noted->note.origin;

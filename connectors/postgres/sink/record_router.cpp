@@ -145,6 +145,7 @@ database_result<void> record_router::add_event(const weir_record& record, std::s
         topic.truncate = {*feed, record.partition, record.offset, std::chrono::steady_clock::now()};
         return clearing_.truncate(input.feed, record);
     }
+    report_merged_databases(tables_, input.feed, record);
     if (op != 'd') return add_row(input, nullptr);
     if (!has_header(record, "__debezium.newkey") || options_.inserts == insert_mode::insert)
         return add_delete(input);

@@ -208,6 +208,7 @@ table_note table_note::from_json(const std::string& text) {
         static_cast<std::uint32_t>(from["former_before_xid"].integer().value_or(0));
     out.is_reset = from["reset"].is_true();
     out.origin = from["origin"].string();
+    out.database = from["database"].string();
     out.is_reloading = from["reloading"].is_true();
     out.has_types = from["types"].is_true();
     out.is_unwrapped = from["unwrapped"].is_true();
@@ -243,6 +244,7 @@ std::string table_note::json() const {
     if (is_written) out.set("oldest_row_ms", oldest_row_ms);
     if (!writer.empty()) out.set("writer", writer);
     if (!origin.empty()) out.set("origin", origin);
+    if (!database.empty()) out.set("database", database);
     if (is_unwrapped) out.set("unwrapped", true);
     if (has_stream_rows) out.set("stream_rows", true);
     if (has_appended_view) out.set("appended_view", true);

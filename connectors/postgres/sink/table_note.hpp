@@ -52,6 +52,7 @@ struct table_note {
     // The rows of that topic are older than this transaction. 0: no scan is due.
     std::uint32_t former_before_xid = 0;
     bool is_reset = false;         // a reset has kept only `left_tables`
+    std::string database = {};     // of the first event, if events name no schema
     std::string origin = {};       // identifies the writer without its names; empty: not known
     bool is_reloading = false;     // the flaw ends if the running load finishes
     bool has_types = false;        // the feed has had a record with typed columns

@@ -630,6 +630,7 @@ void table_notes::start_anew(noted_table& table) {
     note.has_skipped_truncate = note.was_filled = note.has_rows = note.has_repeated_rows = false;
     note.has_nul = note.has_nul_key = note.has_fffd_key = note.has_keyless_rows = false;
     note.keyless = {};
+    note.database.clear();
     note.former_before_xid = 0;
     outdate_left_tables(table);
     for (auto each = note.hidden_columns.begin(); each != note.hidden_columns.end();)
