@@ -201,7 +201,11 @@ class component_reader {
         if (made_.key_converter.decimal_format == "NUMERIC")
             announce(sdk::key_decimals_setting, "NUMERIC");
         if (!made_.start_offsets.empty()) announce(sdk::key_takeover_setting, "true");
-        if (made_.delivery == delivery_mode::at_least_once && made_.partitions > 1)
+        const bool has_partitions =
+            made_.partitions > 1 || std::ranges::any_of(made_.topic_groups, [](const auto& each) {
+                return each.spec.partitions > 1;
+            });
+        if (made_.delivery == delivery_mode::at_least_once && has_partitions)
             announce(sdk::unordered_setting, "true");
         // A Connect schema does not name the placeholder, so a sink would write it as a value.
         const auto is_placeholder = [](const plugin::component_setting& each) {

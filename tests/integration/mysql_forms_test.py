@@ -168,12 +168,13 @@ def a_repeated_snapshot_is_a_problem_without_the_key(shop):
 
 @scenario
 def a_truncate_without_an_order_is_a_problem(shop):
-    shop.source(ITEMS)
-    shop.capture = {"delivery": "at_least_once", "partitions": 4}
-    shop.start_copy("items")
+    shop.source(ITEMS + "create table stage like items")
+    shop.capture = {"delivery": "at_least_once", "topic.creation.default.partitions": 4,
+                    "topic.creation.default.replication.factor": 1}
+    shop.start_copy("items", "stage")
     assert not shop.source_problems()
-    shop.source("truncate items")
-    shop.reports("cannot order the truncate event of table shop.items")
+    shop.source("truncate stage; alter table items drop primary key, add primary key(n)")
+    shop.reports("the truncate event of table shop.stage", "the truncate event of table shop.items")
 
 
 main()

@@ -611,9 +611,11 @@ def a_mask_covers_a_query_of_a_new_column_outside_the_capture(shop):
 @scenario
 def a_mask_follows_into_the_table_of_a_query_without_rows(shop):
     start_masked(shop)
-    shop.source("""set sql_quote_show_create = 0; create table bare select * from users where 0;
+    # MySQL rejects a quote in the default of a TEXT.
+    kind = "text" if shop.server.is_mariadb else "char(9)"
+    shop.source(f"""set sql_quote_show_create = 0; create table bare select * from users where 0;
         set sql_quote_show_create = 1, sql_mode = 'NO_BACKSLASH_ESCAPES';
-        create table quoted(a text default ('it''s'), b text default ('a\\'), id int)
+        create table quoted(a {kind} default 'it''s', b {kind} default 'a\\', id int)
             select * from users where 0""")
     for each in "bare", "quoted":
         shop.source(f"insert into {each}(id, email) select * from users")

@@ -126,18 +126,43 @@ def a_shared_copy_follows_a_wider_type_and_a_new_column(shop):
     shop.expect("select m from shop.items where m is not null", 1, 101)
 
 
-@scenario
-def two_databases_in_one_topic_do_not_merge_in_silence(shop):
+def merge_databases(shop, source, sink):
+    """Copies shop.items and the empty west.items through one topic."""
     shop.source(ITEMS + "create database west; create table west.items like items")
     shop.cleanup.callback(shop.server.sql, "drop database west")
-    shop.capture = {"format": "debezium", "tables": ["*.items"], "topic": "shop.{table}"}
-    shop.more = shop.sink("copy", EVOLVING)
+    shop.capture = {"format": "debezium", "tables": ["*.items"], **source}
+    shop.more = shop.sink("copy", {**EVOLVING, **sink})
     shop.run()
     shop.expect("select id from public.items", 1, 2, 3)
     assert not shop.weir.trace("copy")
+
+
+@scenario
+def two_databases_in_one_topic_do_not_merge_in_silence(shop):
+    merge_databases(shop, {"topic": "shop.{table}"}, {})
     shop.restart()
     shop.source("insert into west.items values (1, 0, 'z')")
     shop.until(lambda: "tables of several databases" in shop.weir.page("/health"), "the problem")
+
+
+@scenario
+def a_router_keeps_the_keys_of_two_databases_apart(shop):
+    router = {"type": "ByLogicalTableRouter", "topic.regex": r"shop\..*\.items",
+              "topic.replacement": "shop.items"}
+    merge_databases(shop, {"smt": [router]}, {})
+    shop.source("insert into west.items values (1, 0, 'z')")
+    shop.expect("select id from public.items", 1, 1, 2, 3)
+    assert not shop.weir.trace("copy"), shop.weir.trace("copy")
+
+
+@scenario
+def a_truncate_in_one_database_keeps_the_rows_of_another(shop):
+    merge_databases(shop, {"topic": "shop.{table}", "skipped.operations": "none"},
+                    {"table": "{table}"})
+    shop.source("insert into west.items values (4, 0, 'z')")
+    shop.expect("select id from public.items", 1, 2, 3, 4)
+    shop.source("truncate west.items")
+    shop.expect("select id from public.items", 1, 2, 3)
 
 
 main()

@@ -4,6 +4,7 @@
 
 #include "base/text/ascii.hpp"
 #include "connect/cdc/event_parts.hpp"
+#include "connect/data/row_form.hpp"
 
 namespace weir::connectors::postgres {
 namespace {
@@ -47,6 +48,19 @@ database_result<std::string> find_folded_namesake(sql_session& target, table_set
     return "";
 }
 
+// ByLogicalTableRouter adds a field that keeps the keys of the tables apart.
+bool has_added_key_field(const weir_record& record) {
+    const auto& key = data::row_form(record.key).row();
+    if (key.kind != WEIR_MAP) return false;
+    const auto members = data::items(key);
+    for (std::size_t at = 0; at < members.size(); at += 2) {
+        if (data::find_field(data::row_form(record.value).row(), data::text(members[at])) ==
+            nullptr)
+            return true;
+    }
+    return false;
+}
+
 }  // namespace
 
 void report_shared_table(table_set& tables, table_feed& feed) {
@@ -61,13 +75,13 @@ void report_shared_table(table_set& tables, table_feed& feed) {
     tables.notes().note_difference(*feed.noted, shared_table_text(stored, "another one"));
 }
 
-// A source whose topics were renamed has two feeds too, but they have the same origin.
 void report_merged_databases(table_set& tables, table_feed& feed, const weir_record& record) {
     if (!feed.stored.source.schema.empty() || !tables.options().has_default_table) return;
     auto& known = feed.noted->note.database;
     const auto database = source_member(record, "db");
     if (database == known || !feed.noted->is_copy || !is_from_mysql(record)) return;
     if (!known.empty()) {
+        if (has_added_key_field(record)) return;
         tables.notes().note_difference(
             *feed.noted, "topic " + feed.stored.topic +
                              " has tables of several databases, so rows with the same key "
@@ -81,6 +95,7 @@ void report_merged_databases(table_set& tables, table_feed& feed, const weir_rec
     tables.notes().note_change(*feed.noted);
 }
 
+// A source whose topics were renamed has two feeds too, but they have the same origin.
 void report_merged_sources(table_set& tables, table_feed& feed) {
     const auto source_of = [](const table_feed& each) {
         const std::string_view origin = each.noted->note.origin;
