@@ -5,9 +5,12 @@ import re
 from mysql_pipeline import ITEMS, main
 from pipeline_process import weir
 from postgres_capture import component
+from sync_edits import problem
 from sync_pair import EVOLVING, scenario
 
 MERGED = {**EVOLVING, "table": "shop.items"}
+ROUTER = {"type": "ByLogicalTableRouter", "topic.regex": r"shop\..*\.items",
+          "topic.replacement": "shop.items"}
 
 
 def create_shards(shop, change="do 0", **options):
@@ -137,32 +140,36 @@ def merge_databases(shop, source, sink):
     assert not shop.weir.trace("copy")
 
 
+def reports_equal_keys(shop):
+    shop.restart()
+    shop.source("insert into west.items values (1, 0, 'z')")
+    problem(shop, "copy", "tables of several databases")
+
+
 @scenario
 def two_databases_in_one_topic_do_not_merge_in_silence(shop):
     merge_databases(shop, {"topic": "shop.{table}"}, {})
-    shop.restart()
-    shop.source("insert into west.items values (1, 0, 'z')")
-    shop.until(lambda: "tables of several databases" in shop.weir.page("/health"), "the problem")
+    shop.reports("shop.items and west.items share the topic")
+    reports_equal_keys(shop)
 
 
 @scenario
-def a_router_keeps_the_keys_of_two_databases_apart(shop):
-    router = {"type": "ByLogicalTableRouter", "topic.regex": r"shop\..*\.items",
-              "topic.replacement": "shop.items"}
-    merge_databases(shop, {"smt": [router]}, {})
-    shop.source("insert into west.items values (1, 0, 'z')")
-    shop.expect("select id from public.items", 1, 1, 2, 3)
-    assert not shop.weir.trace("copy"), shop.weir.trace("copy")
+def a_sink_that_ignores_the_key_of_a_router_is_a_problem(shop):
+    merge_databases(shop, {"smt": [ROUTER]},
+                    {"primary.key.mode": "record_key", "primary.key.fields": ["id"]})
+    reports_equal_keys(shop)
 
 
 @scenario
 def a_truncate_in_one_database_keeps_the_rows_of_another(shop):
-    merge_databases(shop, {"topic": "shop.{table}", "skipped.operations": "none"},
-                    {"table": "{table}"})
-    shop.source("insert into west.items values (4, 0, 'z')")
-    shop.expect("select id from public.items", 1, 2, 3, 4)
+    merge_databases(shop, {"smt": [ROUTER], "skipped.operations": "none"}, {})
+    shop.source("insert into west.items values (1, 0, 'z')")
+    shop.expect("select id from public.items", 1, 1, 2, 3)
+    assert not shop.weir.trace("copy") and not shop.source_problems()
+    shop.restart()
     shop.source("truncate west.items")
-    shop.expect("select id from public.items", 1, 2, 3)
+    problem(shop, "copy", "would also delete the rows of other databases")
+    shop.expect("select id from public.items", 1, 1, 2, 3)
 
 
 main()

@@ -261,7 +261,7 @@ void change_writer::write_truncate(table_state& table) {
     const bool is_written = write_change({.op = cdc::operation::truncate, .of = &relation},
                                          cdc::earlier_delivery::none);
     if (!is_written) return with_.events.masks().note_skipped_removal(table);
-    with_.events.follow_truncate(table);
+    with_.events.check_truncate_order(table);
     if (!table.topic.has_records || with_.events.check_truncate(table))
         with_.events.end_difference(table);
 }

@@ -76,6 +76,13 @@ void task_report::update_topics() {
                              " share the topic " + topic +
                              ", so their rows mix; set topic.naming.strategy = "
                              "\"io.debezium.schema.SchemaUnicodeTopicNamingStrategy\"";
+        else if (owner.database != name.database && owner.table == name.table &&
+                 !task_.settings.accepts_differences)
+            topic_problem_ =
+                "tables " + owner.text() + " and " + name.text() + " share the topic " + topic +
+                ", so rows with equal keys replace each other in views and copies; add {database} "
+                "to `topic`, and merge "
+                "the tables with a ByLogicalTableRouter in `smt`, which keeps their keys apart";
         if (std::ranges::any_of(table.reads, reads_rows)) loading.insert(topic);
         if (std::ranges::none_of(table.reads, [](const auto& each) {
                 return reads_rows(each) && each.condition.empty();

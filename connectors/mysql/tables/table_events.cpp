@@ -286,28 +286,11 @@ void table_events::write_definition(table_state& table, const std::string& json,
     task_.tables.note_change(table);
 }
 
-void table_events::follow_truncate(const table_state& table) {
+void table_events::check_truncate_order(const table_state& table) {
     if (task_.settings.is_unordered)
         task_.note_doubt("readers cannot order the truncate event of table " + table.name.text() +
                          " among the other partitions, so copies may lack rows or keep removed "
                          "ones; set delivery = \"exactly_once\", and reset the source");
-    const auto& options = task_.settings.events;
-    // After a reset, each table is read anyway.
-    if (options.topic.contains("{schema}") || task_.stored.replaces_rows) return;
-    // Readers that merge the tables of several databases lose the rows of all.
-    const auto reason =
-        "shares its topic with " + table.name.text() + ", which has had a truncate event";
-    for (auto& [name, other] : task_.tables.all()) {
-        if (name.table != table.name.table || &other == &table || !other.is_present ||
-            !other.topic.has_records)
-            continue;
-        // Its own truncate event would remove the rows of this table in turn.
-        const bool needs_truncate = !other.definition || other.definition->key.empty();
-        if (!needs_truncate)
-            repair(other, row_effect::changes_values, reason);
-        else if (options.format != cdc::event_format::exact)
-            note_difference(other, reason, true);
-    }
 }
 
 // Unwrapping drops the event too. After a reset, the worker reports that itself.
@@ -334,7 +317,7 @@ void table_events::truncate(table_state& table) {
     if (table.topic.has_records) {
         const auto relation = describe(table);
         task_.writer->truncate(relation, task_.place());
-        follow_truncate(table);
+        check_truncate_order(table);
         const bool passes = check_truncate(table);
         // After unwrapping, sinks follow a header in its place.
         const bool has_header = task_.settings.events.format != cdc::event_format::exact &&

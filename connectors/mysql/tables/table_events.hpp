@@ -78,8 +78,8 @@ class table_events {
     void truncate(table_state& table);
     // After a truncate event: whether it is certain to pass the steps. If not, that is a problem.
     bool check_truncate(table_state& table);
-    // After a truncate event: repairs or reports what it does to other rows of the topic.
-    void follow_truncate(const table_state& table);
+    // After a truncate event: reports it if readers may apply it before or after the wrong rows.
+    void check_truncate_order(const table_state& table);
     void note_difference(table_state& table, std::string reason, bool has_extra_rows);
     // Applies on_cascade to a table whose delivered rows may be outdated.
     void follow_cascade(table_state& table, std::string difference);
