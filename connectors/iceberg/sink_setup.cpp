@@ -213,7 +213,6 @@ sdk::outcome iceberg_sink::reset(const sdk::host& host, const sdk::change& chang
         if (!tables) return std::unexpected(tables.error());
         for (const auto& each : *tables) {
             each->ledger.offsets.clear();
-            each->ledger.source_tables.clear();
             if (!each->ledger.owns_rows) continue;
             each->truncate();
             each->ledger.numeric.clear();

@@ -401,4 +401,21 @@ def a_late_transaction_before_a_torn_binlog_is_a_problem(shop):
     shop.reports("shop.items may have outdated rows")
 
 
+@scenario
+def a_crashed_primary_that_returns_is_not_chosen_again(shop):
+    primary, replica = create_pair(shop)
+    shop.capture = {"dsn": primary.dsn(replica), "snapshot.mode": "when_needed"}
+    shop.start_copy("items")
+    replica.sql("stop replica")
+    shop.apply("items", "insert into items(id) values (50)")
+    primary.kill()
+    replica.promote()
+    shop.use(replica)
+    shop.apply("items", "insert into items(id) values (60)")
+    primary.start()
+    shop.restart()
+    shop.apply("items", "insert into items(id) values (61)")
+    shop.reports(f"{primary.port} is writable too")
+
+
 main()

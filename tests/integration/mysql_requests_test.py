@@ -283,4 +283,21 @@ def a_read_is_a_problem_if_the_sinks_ignore_the_key(shop):
         problem(shop, each, "may have repeated .* without their record key")
 
 
+@lake_scenario
+def a_truncate_of_another_source_is_a_problem_for_a_lake(shop):
+    east = shop.add_server()
+    east.sql(f"create database shop; use shop; {ITEMS} update items set id = id + 10")
+    shop.source(ITEMS)
+    shop.capture = {"tables": ["items"], "topic": "all.{database}.{table}"}
+    shop.more = component("source", "east", {"dsn": east.dsn(), "format": "exact",
+                                             **shop.capture}, "mysql")
+    shop.more += component("sink", "lake", {"from": ["all.*"], "commit.every": "100ms",
+                                            "warehouse": shop.weir.path("lake")}, "iceberg")
+    shop.run()
+    with shop.weir.reader(topics={"all.shop.items"}, keep=False) as reader:
+        shop.until(lambda: reader.poll() is not None and reader.count >= 8, "both snapshots")
+    shop.source("truncate items")
+    shop.reports("has also erased the rows", "sink.lake")
+
+
 main()

@@ -5,7 +5,7 @@ import re
 from mysql_pipeline import ITEMS, main
 from pipeline_process import weir
 from postgres_capture import component
-from sync_edits import problem
+from sync_edits import problem, reset
 from sync_pair import EVOLVING, scenario
 
 MERGED = {**EVOLVING, "table": "shop.items"}
@@ -161,15 +161,30 @@ def a_sink_that_ignores_the_key_of_a_router_is_a_problem(shop):
 
 
 @scenario
-def a_truncate_in_one_database_keeps_the_rows_of_another(shop):
-    merge_databases(shop, {"smt": [ROUTER], "skipped.operations": "none"}, {})
+def a_truncate_of_one_shard_is_a_problem_until_a_read(shop):
+    router = {**ROUTER, "key.field.name": "shard", "key.field.regex": r"shop\.(.).*",
+              "key.field.replacement": "$1"}
+    merge_databases(shop, {"smt": [router], "skipped.operations": "none"}, {})
     shop.source("insert into west.items values (1, 0, 'z')")
     shop.expect("select id from public.items", 1, 1, 2, 3)
     assert not shop.weir.trace("copy") and not shop.source_problems()
-    shop.restart()
     shop.source("truncate west.items")
-    problem(shop, "copy", "would also delete the rows of other databases")
-    shop.expect("select id from public.items", 1, 1, 2, 3)
+    shop.reports("has also erased the rows", "sink.copy")
+    done = weir("snapshot", "shop", "shop.items", "--file", shop.weir.file)
+    assert done.returncode == 0, done
+    shop.expect("select id from public.items", 1, 2, 3)
+    shop.until(lambda: not shop.source_problems(), "the problem has ended")
+
+
+@scenario
+def a_reset_replaces_the_rows_of_all_shards(shop):
+    merge_databases(shop, {"smt": [ROUTER]}, {})
+    shop.source("insert into west.items values (4, 0, 'z'), (5, 0, 'z')")
+    shop.expect("select id from public.items", 1, 2, 3, 4, 5)
+    shop.source("set sql_log_bin = 0; delete from west.items where id = 5; set sql_log_bin = 1")
+    reset(shop, "shop")
+    shop.expect("select id from public.items", 1, 2, 3, 4)
+    assert not shop.weir.trace("copy") and not shop.source_problems()
 
 
 main()

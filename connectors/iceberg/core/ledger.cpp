@@ -83,8 +83,6 @@ json definition_json(const table_ledger& ledger) {
                              {"numeric", ledger.numeric},
                              {"siblings", names_json(ledger.siblings)},
                              {"problem_ms", ledger.problem_ms}});
-    if (!ledger.source_tables.empty())
-        out.set("source_tables", json::array_of(ledger.source_tables));
     if (!ledger.stale_topics.empty()) out.set("stale_topics", json::array_of(ledger.stale_topics));
     if (!ledger.running_loads.empty()) out.set("running_loads", times_json(ledger.running_loads));
     if (!ledger.whole_loads.empty()) out.set("whole_loads", times_json(ledger.whole_loads));
@@ -114,8 +112,6 @@ result<> read_definition(const std::string& text, table_ledger& into) {
     into.partition_by = from["partition_by"].string();
     into.numeric = from["numeric"].string();
     into.siblings = read_names(from["siblings"]);
-    for (const auto& each : from["source_tables"].items())
-        into.source_tables.emplace(each.string());
     for (const auto& each : from["stale_topics"].items())
         into.stale_topics.emplace(each.string());
     into.running_loads = read_times(from["running_loads"]);

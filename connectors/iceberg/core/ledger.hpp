@@ -40,10 +40,9 @@ struct table_ledger {
     property_map unwritten = {};
     // How keys encode these columns. A tombstone does not say so.
     std::map<std::string, value_source> key_sources = {};
-    std::string partition_by = {};             // as last applied
-    std::string numeric = {};                  // the type that this option has given to columns
-    std::set<std::string> source_tables = {};  // the first two whose events it has had
-    std::vector<table_name> siblings = {};     // other tables that its topics feed
+    std::string partition_by = {};          // as last applied
+    std::string numeric = {};               // the type that this option has given to columns
+    std::vector<table_name> siblings = {};  // other tables that its topics feed
 
     std::string problem = {};
     // Above 0: the problem ends once each topic has had a whole load that began from this time on.

@@ -194,12 +194,11 @@ routed<> record_router::define(const input& in) {
     return require(in, std::move(wanted), options_.keys != key_mode::kafka);
 }
 
-// Returns whether the table has several sources.
-bool record_router::note_source(const feed& of) {
-    auto& known = of.target->ledger.source_tables;
-    if (!of.source_table.empty() && known.size() < 2)
-        known.insert(of.schema + "." + of.source_table);
-    return tables_.topics_of(*of.target).size() > 1 || known.size() > 1;
+bool record_router::has_several_sources(const table& target) const {
+    const auto feeds_it = [&](const auto& each) {
+        return each.second.target == &target && !each.second.source_table.empty();
+    };
+    return tables_.topics_of(target).size() > 1 || std::ranges::count_if(feeds_, feeds_it) > 1;
 }
 
 routed<> record_router::truncate(const input& in) {
@@ -208,7 +207,7 @@ routed<> record_router::truncate(const input& in) {
     const bool is_first = !std::exchange(in.to.has_begun, true);
     if (target == nullptr || target->is_empty())
         return target == nullptr ? routed<>() : (target->truncate(), routed<>());
-    const bool is_shared = note_source(in.to);
+    const bool is_shared = has_several_sources(*target);
     if (target->ledger.owns_rows && !is_shared) return target->truncate(), routed<>();
     // The truncate before a topic's first snapshot has nothing to remove.
     if (is_first && data::begins_snapshot(row_form(in.record.value).event())) return {};
@@ -249,8 +248,7 @@ result<> record_router::require(const input& in, wanted_table wanted, bool is_co
         return refuse("it would be a copy of the topics " + base::join(topics, " and ") +
                       "; put {topic} in table, or if only one is still read, run `weir reset " +
                       options_.name + "`");
-    const bool is_shared = note_source(in.to);
-    if (is_copy && !wanted.key.empty() && is_shared)
+    if (is_copy && !wanted.key.empty() && has_several_sources(target))
         context_.warn_once(
             "shared " + target.name().text(),
             "table " + target.name().text() +

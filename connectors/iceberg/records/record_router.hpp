@@ -56,7 +56,7 @@ class record_router {
                            std::string_view input_topic);
     void note_spread_reload(const weir_record& record, const std::string& input_topic);
     routed<> define(const input& in);
-    bool note_source(const feed& of);
+    bool has_several_sources(const table& target) const;
     routed<> truncate(const input& in);
     void check_beginning(const input& in);
     result<> require(const input& in, wanted_table wanted, bool is_copy);

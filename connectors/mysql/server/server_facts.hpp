@@ -1,6 +1,7 @@
 // server_facts: a server's settings and the state of its binlog. The functions block.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <set>
 
@@ -75,8 +76,11 @@ result<server_facts> read_server_facts(session& server);
 result<std::int32_t> read_fingerprint(session& server);
 
 // A session with the only host, or with the first writable one. A former primary that is writable
-// again gives way to a later host that has all its transactions and more.
-result<std::unique_ptr<session>> open_server(const connection_settings& login);
+// again gives way to a later host that has all its transactions and more. So does a host for which
+// `has_diverged` holds, unless it also holds for the later one.
+using server_test = std::function<bool(const server_facts&)>;
+result<std::unique_ptr<session>> open_server(const connection_settings& login,
+                                             const server_test& has_diverged = {});
 // Fails if the session reaches another server, as it may through a proxy.
 result<std::unique_ptr<session>> open_same_server(const connection_settings& login,
                                                   const server_address& address,

@@ -55,6 +55,7 @@ void task_report::update_topics() {
     std::set<std::string> incomplete;  // one of their tables is not read whole
     std::set<std::string> unfinished;
     std::map<std::string_view, table_name> owners;
+    std::map<std::pair<std::string_view, std::string_view>, table_name> namesakes;
     topic_problem_.clear();
     for (const auto& [name, table] : task_.tables.all()) {
         if (!table.is_present) continue;
@@ -76,10 +77,11 @@ void task_report::update_topics() {
                              " share the topic " + topic +
                              ", so their rows mix; set topic.naming.strategy = "
                              "\"io.debezium.schema.SchemaUnicodeTopicNamingStrategy\"";
-        else if (owner.database != name.database && owner.table == name.table &&
-                 !task_.settings.accepts_differences)
+        const auto& namesake = namesakes.try_emplace({topic, name.table}, name).first->second;
+        if (namesake != name && !options.topic.contains("{schema}") &&
+            !task_.settings.accepts_differences)
             topic_problem_ =
-                "tables " + owner.text() + " and " + name.text() + " share the topic " + topic +
+                "tables " + namesake.text() + " and " + name.text() + " share the topic " + topic +
                 ", so rows with equal keys replace each other in views and copies; add {database} "
                 "to `topic`, and merge "
                 "the tables with a ByLogicalTableRouter in `smt`, which keeps their keys apart";

@@ -48,18 +48,14 @@ database_result<std::string> find_folded_namesake(sql_session& target, table_set
     return "";
 }
 
-// ByLogicalTableRouter adds a field with the table's whole name to the key.
-bool key_names_database(const weir_record& record, std::string_view database) {
+// ByLogicalTableRouter adds a field that keeps the keys of the tables apart.
+bool has_added_key_field(const weir_record& record) {
     const auto& key = data::row_form(record.key).row();
     if (key.kind != WEIR_MAP) return false;
     const auto members = data::items(key);
     for (std::size_t at = 0; at < members.size(); at += 2) {
-        const auto* column =
-            data::find_field(data::row_form(record.value).row(), data::text(members[at]));
-        const auto& value = members[at + 1];
-        if (column == nullptr && value.kind == WEIR_STRING &&
-            (data::text(members[at]).starts_with("__dbz__") ||
-             data::text(value).contains(database)))
+        if (data::find_field(data::row_form(record.value).row(), data::text(members[at])) ==
+            nullptr)
             return true;
     }
     return false;
@@ -79,28 +75,24 @@ void report_shared_table(table_set& tables, table_feed& feed) {
     tables.notes().note_difference(*feed.noted, shared_table_text(stored, "another one"));
 }
 
-void follow_database(table_set& tables, table_feed& feed, const weir_record& record) {
-    if (!feed.stored.source.schema.empty()) return;
-    auto& note = feed.noted->note;
+void report_merged_databases(table_set& tables, table_feed& feed, const weir_record& record) {
+    if (!feed.stored.source.schema.empty() || !tables.options().has_default_table) return;
+    auto& known = feed.noted->note.database;
     const auto database = source_member(record, "db");
-    if (database == note.database || !is_from_mysql(record)) return;
-    if (note.database.empty()) {
-        note.database = database;
-        return tables.notes().note_change(*feed.noted);
-    }
-    tables.notes().set(*feed.noted, &table_note::has_several_databases);
-    const auto& options = tables.options();
-    if (!options.has_default_table || !feed.noted->is_copy ||
-        data::row_form(record.value).op() == 't' ||
-        (options.key_fields.empty() && key_names_database(record, database)))
+    if (database == known || !feed.noted->is_copy || !is_from_mysql(record)) return;
+    if (!known.empty()) {
+        if (tables.options().key_fields.empty() && has_added_key_field(record)) return;
+        tables.notes().note_difference(
+            *feed.noted, "topic " + feed.stored.topic +
+                             " has tables of several databases, so rows with the same key "
+                             "overwrite each other in " +
+                             feed.stored.target.text() +
+                             "; add {database} to the source's topic and set table = \"{topic}\" "
+                             "to separate them, or set table = \"{table}\" to merge them, ");
         return;
-    tables.notes().note_difference(
-        *feed.noted, "topic " + feed.stored.topic +
-                         " has tables of several databases, so rows with the same key "
-                         "overwrite each other in " +
-                         feed.stored.target.text() +
-                         "; add {database} to the source's topic and set table = \"{topic}\" "
-                         "to separate them, or set table = \"{table}\" to merge them, ");
+    }
+    known = database;
+    tables.notes().note_change(*feed.noted);
 }
 
 // A source whose topics were renamed has two feeds too, but they have the same origin.

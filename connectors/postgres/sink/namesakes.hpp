@@ -10,9 +10,8 @@ namespace weir::connectors::postgres {
 // For a new feed of events: reports that other topics write its table too.
 void report_shared_table(table_set& tables, table_feed& feed);
 
-// For a change: notes whether its topic also has that table of another database, and reports it
-// if their keys may be equal.
-void follow_database(table_set& tables, table_feed& feed, const weir_record& record);
+// For an event with a row: reports that its topic also has that table of another database.
+void report_merged_databases(table_set& tables, table_feed& feed, const weir_record& record);
 
 // After a definition from MySQL: reports that another source has a table of the same name. From
 // then on, another sink that writes the table is a problem too.

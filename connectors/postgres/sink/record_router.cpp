@@ -140,14 +140,12 @@ database_result<void> record_router::add_event(const weir_record& record, std::s
         const bool is_of_snapshot = source_member(record, "snapshot") == "true";
         return defined && is_of_snapshot ? clearing_.begin_load(input.feed) : defined;
     }
-    // A new snapshot may be of the database that replaces the former one.
-    if (op != 't' || !data::begins_snapshot(value.event()))
-        follow_database(tables_, input.feed, record);
     if (op == 't') {
         if (auto done = finish_truncate(topic); !done) return done;
         topic.truncate = {*feed, record.partition, record.offset, std::chrono::steady_clock::now()};
         return clearing_.truncate(input.feed, record);
     }
+    report_merged_databases(tables_, input.feed, record);
     if (op != 'd') return add_row(input, nullptr);
     if (!has_header(record, "__debezium.newkey") || options_.inserts == insert_mode::insert)
         return add_delete(input);

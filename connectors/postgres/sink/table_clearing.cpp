@@ -57,10 +57,9 @@ database_result<void> table_clearing::truncate(table_feed& feed, const weir_reco
         return begin_load(feed);
     const auto shard = options_.truncates ? tables_.shard_of(feed) : "";
     if (!shard) return std::unexpected(shard.error());
-    const bool has_namesakes = noted.note.has_several_databases;
     // A new snapshot brings the rows again, so the sink can continue where it must not delete.
-    if (!options_.truncates || ((tables_.is_shared(feed) || has_namesakes || !shard->empty()) &&
-                                noted.is_copy && is_reload)) {
+    if (!options_.truncates ||
+        ((tables_.is_shared(feed) || !shard->empty()) && noted.is_copy && is_reload)) {
         if (noted.is_copy && noted.note.is_written)
             tables_.notes().set(noted, is_reload ? &table_note::has_skipped_reload
                                                  : &table_note::has_skipped_truncate);
@@ -73,10 +72,6 @@ database_result<void> table_clearing::truncate(table_feed& feed, const weir_reco
             "; set truncate.enabled = false, or if the sink no longer reads those topics, run "
             "`weir reset " +
             options_.name + "` or delete them from " + options_.state_schema + ".tables");
-    if (has_namesakes)
-        return obstacle("a truncate in topic " + feed.stored.topic +
-                        " would also delete the rows of other databases in table " +
-                        table.name.text() + "; set truncate.enabled = false");
     if (!shard->empty())
         return obstacle(
             "a truncate in topic " + feed.stored.topic +

@@ -23,7 +23,6 @@ void read_schema_notes(const base::json::value& from, table_note& into) {
         return static_cast<std::uint32_t>(each.integer().value_or(0));
     };
     into.keyless = keyless_loads::from_json(from["keyless_loads"]);
-    into.has_several_databases = from["several_databases"].is_true();
     into.has_repeated_rows = from["repeated_rows"].is_true();
     into.awaits_load = from["awaits_load"].is_true();
     into.was_filled = from["filled"].is_true();
@@ -72,7 +71,6 @@ void write_schema_notes(const table_note& note, base::json::value& into) {
         if (!map.empty()) into.set(name, std::move(members));
     };
     if (!note.keyless.empty()) into.set("keyless_loads", note.keyless.json());
-    if (note.has_several_databases) into.set("several_databases", true);
     if (note.has_repeated_rows) into.set("repeated_rows", true);
     if (note.awaits_load) into.set("awaits_load", true);
     if (note.was_filled) into.set("filled", true);

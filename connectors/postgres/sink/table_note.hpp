@@ -66,14 +66,13 @@ struct table_note {
     bool has_keyless_rows = false;   // the feed has written one since the table was last emptied
     bool has_stream_rows = false;    // the sink has made this keyless table for a stream
     bool has_appended_view = false;  // the feed has added a view's rows to such a table
-    bool has_several_databases = false;  // see `database`
-    bool has_repeated_rows = false;      // see keyless_loads
-    bool awaits_load = false;            // the table has rows, but the feed has written none
-    bool was_filled = false;             // the former rows are older than the sink's first load
-    bool is_of_mysql = false;            // a definition has come from MySQL
-    bool has_nul = false;                // a value of a MySQL table has had NUL
-    bool has_nul_key = false;            // a key has had NUL, which the sink has written as U+FFFD
-    bool has_fffd_key = false;           // a key has had U+FFFD itself
+    bool has_repeated_rows = false;  // see keyless_loads
+    bool awaits_load = false;        // the table has rows, but the feed has written none
+    bool was_filled = false;         // the former rows are older than the sink's first load
+    bool is_of_mysql = false;        // a definition has come from MySQL
+    bool has_nul = false;            // a value of a MySQL table has had NUL
+    bool has_nul_key = false;        // a key has had NUL, which the sink has written as U+FFFD
+    bool has_fffd_key = false;       // a key has had U+FFFD itself
     // Since this time, the events have another format and go to another table. 0: they do not.
     std::int64_t superseded_ms = 0;
     std::map<std::string, hidden_column> hidden_columns = {};  // that the sink wrote before

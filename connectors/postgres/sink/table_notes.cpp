@@ -631,7 +631,6 @@ void table_notes::start_anew(noted_table& table) {
     note.has_nul = note.has_nul_key = note.has_fffd_key = note.has_keyless_rows = false;
     note.keyless = {};
     note.database.clear();
-    note.has_several_databases = false;
     note.former_before_xid = 0;
     outdate_left_tables(table);
     for (auto each = note.hidden_columns.begin(); each != note.hidden_columns.end();)
