@@ -317,7 +317,8 @@ topic_users users_of(const component_list& all, const component& source, const s
             if (keeper == nullptr) continue;
             (each->kind == component_kind::transform ? out.view : out.copy) =
                 fmt::format("{}.{}", table_of(keeper->kind), keeper->name);
-            if (each->kind == component_kind::sink && !each->traits.keeps_tables)
+            if (each->kind == component_kind::sink && !each->traits.keeps_tables &&
+                each->settings.text("primary.key.mode") != "kafka")
                 out.blind_copy = out.copy;
         }
     }

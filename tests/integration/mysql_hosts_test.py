@@ -4,6 +4,7 @@ import json
 
 from mysql_pair import create_pair, refuses_cutover, start_behind_proxy
 from mysql_pipeline import FAMILY, GATE, ITEMS, main, numbers, only_on
+from pipeline_process import weir
 from sync_pair import EVOLVING, full_scenario, scenario
 
 
@@ -415,6 +416,25 @@ def a_crashed_primary_that_returns_is_not_chosen_again(shop):
     primary.start()
     shop.restart()
     shop.apply("items", "insert into items(id) values (61)")
+    shop.reports(f"{primary.port} is writable too")
+    done = weir("verify", "copy", "--file", shop.weir.file)
+    assert done.returncode == 0, done
+
+
+@scenario
+def a_primary_that_repeats_its_gtids_is_a_problem(shop):
+    primary, replica = create_pair(shop)
+    shop.capture = {"dsn": primary.dsn(replica)}
+    shop.start_copy("items")
+    shop.settle()
+    replica.catch_up(primary)
+    shop.weir.stop()
+    replica.sql("stop replica; set global read_only = 0")
+    primary.disconnect("root")
+    is_older = primary.version in ("mariadb", "8.0")
+    primary.sql("reset master" if is_older else "reset binary logs and gtids")
+    primary.sql("insert into shop.items(id) values (70)")
+    shop.run()
     shop.reports(f"{primary.port} is writable too")
 
 

@@ -202,4 +202,16 @@ void gtid_history::add(const gtid_history& other) {
         add(each);
 }
 
+gtid_set gtid_set::of_server(std::string_view uuid) const {
+    auto out = *this;
+    std::erase_if(out.ranges_, [&](const auto& each) { return !each.first.starts_with(uuid); });
+    return out;
+}
+
+gtid_history gtid_history::of_server(std::uint32_t id) const {
+    auto out = *this;
+    std::erase_if(out.ends_, [&](const gtid& each) { return each.server != id; });
+    return out;
+}
+
 }  // namespace weir::connectors::mysql

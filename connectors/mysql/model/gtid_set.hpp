@@ -36,6 +36,8 @@ class gtid_set {
     bool contains(const gtid_set& other) const;
     // MariaDB's last transaction in the domain; not set if there is none.
     gtid last_of(std::uint32_t domain) const;
+    // MySQL's transactions with this UUID, with any tag.
+    gtid_set of_server(std::string_view uuid) const;
     void add(const gtid& id);
     void add(const gtid_set& other);
 
@@ -74,6 +76,7 @@ class gtid_history {
 
     bool contains(const gtid& id) const;
     bool contains(const gtid_history& other) const;
+    gtid_history of_server(std::uint32_t id) const;
     void add(const gtid& id);
     void add(const gtid_history& other);
 

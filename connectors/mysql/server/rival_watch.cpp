@@ -43,6 +43,15 @@ std::vector<rival> find_rivals(const connection_settings& login, const server_fa
     return out;
 }
 
+// A server that was reset or restored gives the GTIDs of its lost transactions to new ones.
+bool repeats_gtids(const server_facts& other, const server_facts& known) {
+    // A replica may have got transactions since `other` was read.
+    if (known.replica.is_receiving) return false;
+    return other.is_mariadb
+               ? !other.history.contains(known.history.of_server(other.server_id))
+               : !other.end.gtids.contains(known.end.gtids.of_server(other.gtid_origin()));
+}
+
 // Empty if `current` has all transactions of the rival.
 result<std::string> conflict_of(const rival& other, session& current) {
     const auto address = current.address().text();
@@ -58,7 +67,8 @@ result<std::string> conflict_of(const rival& other, session& current) {
     // Two servers with one id give the same GTIDs to different transactions. So do the halves of a
     // split Galera cluster.
     const bool are_comparable = known->has_gtids() && other.facts->can_see_binlog &&
-                                known->gtid_origin() != other.facts->gtid_origin();
+                                known->gtid_origin() != other.facts->gtid_origin() &&
+                                !repeats_gtids(*other.facts, *known);
     const bool has_all = are_comparable && known->has_transactions_of(*other.facts);
     // Without GTIDs, nothing shows whether a replica has transactions of its own.
     if (has_all || (!known->has_gtids() && other.facts->replica.is_receiving)) return "";

@@ -86,13 +86,12 @@ result<> read_binlog_facts(session& server, server_facts& into) {
 }
 
 // The later one is read first, so that a replica which keeps up never seems to be ahead.
-bool is_better(session& later, session& first, const server_test& has_diverged) {
+bool is_better(session& later, session& first, const host_preference& prefers) {
     const auto other = read_server_facts(later);
     const auto known = read_server_facts(first);
     // A host that still receives from a primary was not promoted, even if it has extra GTIDs.
     if (!other || !known || other->replica.is_receiving) return false;
-    if (has_diverged && has_diverged(*known) && other->can_see_binlog && !has_diverged(*other))
-        return true;
+    if (prefers && prefers(*other, *known)) return true;
     if (known->end.gtids.empty()) return false;
     return other->has_transactions_of(*known) && !known->has_transactions_of(*other);
 }
@@ -156,7 +155,7 @@ result<std::unique_ptr<session>> open_same_server(const connection_settings& log
 }
 
 result<std::unique_ptr<session>> open_server(const connection_settings& login,
-                                             const server_test& has_diverged) {
+                                             const host_preference& prefers) {
     if (login.hosts.size() == 1) return session::open(login, login.hosts.front(), answer_timeout);
     std::string reasons;
     std::string advice;
@@ -165,7 +164,7 @@ result<std::unique_ptr<session>> open_server(const connection_settings& login,
         auto opened = session::open(login, each, answer_timeout);
         const auto refuses_writes = opened ? is_read_only(**opened) : pass(opened);
         if (refuses_writes && !*refuses_writes) {
-            if (!chosen || is_better(**opened, *chosen, has_diverged)) chosen = std::move(*opened);
+            if (!chosen || is_better(**opened, *chosen, prefers)) chosen = std::move(*opened);
             continue;
         }
         if (refuses_writes) advice = ". To use a read-only server, name it alone in dsn";

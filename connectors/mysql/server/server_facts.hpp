@@ -76,11 +76,11 @@ result<server_facts> read_server_facts(session& server);
 result<std::int32_t> read_fingerprint(session& server);
 
 // A session with the only host, or with the first writable one. A former primary that is writable
-// again gives way to a later host that has all its transactions and more. So does a host for which
-// `has_diverged` holds, unless it also holds for the later one.
-using server_test = std::function<bool(const server_facts&)>;
+// again gives way to a later host that has all its transactions and more, or that `prefers`
+// chooses.
+using host_preference = std::function<bool(const server_facts& later, const server_facts& first)>;
 result<std::unique_ptr<session>> open_server(const connection_settings& login,
-                                             const server_test& has_diverged = {});
+                                             const host_preference& prefers = {});
 // Fails if the session reaches another server, as it may through a proxy.
 result<std::unique_ptr<session>> open_same_server(const connection_settings& login,
                                                   const server_address& address,

@@ -102,11 +102,7 @@ result<> opening::connect(const std::optional<error>& gap) {
         task_.stored.doubt.clear();
         task_.stored.has_unchecked_rules = task_.stored.was_replica = false;
     }
-    // A crashed primary may return writable, and without what its successor has had since.
-    auto server = open_server(task_.settings.login, [&](const server_facts& each) {
-        return task_.stored.reached &&
-               judge_resume(task_.stored, each).is == resume_verdict::kind::diverged;
-    });
+    auto server = open_server(task_.settings.login, prefer_stored_server(task_.stored));
     if (!server) return pass(server);
     task_.server = std::move(*server);
     // The position comes first, so that the stream has the CREATE of each table that is not listed.

@@ -109,6 +109,14 @@ gtid_history history_of(const server_facts& server) {
     return out;
 }
 
+host_preference prefer_stored_server(const position& stored) {
+    return [&stored](const server_facts& later, const server_facts& first) {
+        using enum resume_verdict::kind;
+        return stored.reached && later.identity() == stored.server &&
+               first.identity() != stored.server && judge_resume(stored, first).is == diverged;
+    };
+}
+
 resume_verdict judge_resume(const position& stored, const server_facts& server) {
     using enum resume_verdict::kind;
     const auto& reached = *stored.reached;

@@ -19,6 +19,9 @@ struct resume_verdict {
 
 // The position has been reached. The stream finds further gaps.
 resume_verdict judge_resume(const position& stored, const server_facts& server);
+// Keeps the source on its server if an earlier host of the DSN lacks delivered transactions, as a
+// crashed primary does that returns writable. `stored` outlives the result.
+host_preference prefer_stored_server(const position& stored);
 // The file of the position. Null if the server is another one or lacks it, or the position has
 // no time with which to compare the file's.
 const binlog_file* stored_file(const position& stored, const server_facts& server);

@@ -8,6 +8,7 @@
 #include "connectors/mysql/server/server_facts.hpp"
 #include "connectors/mysql/snapshot/row_query.hpp"
 #include "connectors/mysql/source/findings.hpp"
+#include "connectors/mysql/source/resume.hpp"
 #include "connectors/mysql/source/source.hpp"
 #include "connectors/mysql/tables/definition.hpp"
 #include "connectors/mysql/tables/hidden_columns.hpp"
@@ -113,7 +114,9 @@ class provided_tables final : public sdk::table_provider {
 
     // A scan for open transactions may be silent for long, so the session has no timeout.
     result<> connect_to_server() {
-        const auto chosen = open_server(settings_.login);
+        const auto stored = settings_.login.hosts.size() > 1 ? read_stored() : stored_positions();
+        if (!stored) return pass(stored);
+        const auto chosen = open_server(settings_.login, prefer_stored_server(stored->stream));
         if (!chosen) return pass(chosen);
         auto opened = session::open(settings_.login, (*chosen)->address(), std::chrono::seconds(0));
         if (!opened) return pass(opened);
