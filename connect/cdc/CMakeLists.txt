@@ -8,6 +8,7 @@ weir_plugin_library(weir_capture
   stream/spill_disk.cpp stream/transaction_log.cpp types/decode.cpp types/shape_values.cpp
   types/text_bytes.cpp types/text_decimal.cpp types/text_nested.cpp
   COLD events/fixed_schemas.cpp events/record_names.cpp events/table_notices.cpp
+  events/written_truncates.cpp
   events/table_schema.cpp options/key_steps.cpp options/option_reader.cpp
   requests/condition.cpp requests/request.cpp
   requests/selection.cpp requests/signal.cpp requests/signal_settings.cpp rules/name_pattern.cpp

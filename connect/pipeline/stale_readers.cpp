@@ -317,9 +317,13 @@ topic_users users_of(const component_list& all, const component& source, const s
             if (keeper == nullptr) continue;
             (each->kind == component_kind::transform ? out.view : out.copy) =
                 fmt::format("{}.{}", table_of(keeper->kind), keeper->name);
-            if (each->kind == component_kind::sink && !each->traits.keeps_tables &&
-                each->settings.text("primary.key.mode") != "kafka")
-                out.blind_copy = out.copy;
+            if (each->kind != component_kind::sink || each->traits.keeps_tables ||
+                each->settings.text("primary.key.mode") == "kafka")
+                continue;
+            out.blind_copy = out.copy;
+            if (const auto table = each->settings.text("table");
+                !table.empty() && !table.contains("{table}"))
+                out.single_copy = out.copy;
         }
     }
     if (const auto* writer = only_writer(all, topic))

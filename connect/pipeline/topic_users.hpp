@@ -44,8 +44,9 @@ struct topic_users {
     // "KIND.NAME" of a view that reads it, or of a view or Postgres sink behind SQL that reads it.
     // Empty if there is none.
     std::string view;
-    std::string copy;        // the same for a sink that keeps rows and reads it directly
-    std::string blind_copy;  // such a sink that does not tell the sources of exact events apart
+    std::string copy;         // the same for a sink that keeps rows and reads it directly
+    std::string blind_copy;   // such a sink that does not tell the sources of exact events apart
+    std::string single_copy;  // a blind one that writes all tables to one
     bool has_stateful_writer = false;
     bool has_captured_events = false;  // its only writer is a capture that does not unwrap
     // Its records are captured rows without their operation, or stateless results of those.

@@ -298,6 +298,18 @@ def reset_is_a_problem_with_a_table_per_row(lake):
 
 
 @full_scenario
+def truncate_of_one_of_two_tables_after_a_restart(lake):
+    lake.source("""create table t(id int primary key); create table u(like t including all);
+        insert into t values (1); insert into u values (2)""")
+    lake.capture({"table": "public.t", "from": ["all"]},
+                 {"format": "debezium", "topic": "all", "skipped.operations": "none"})
+    lake.shows("t", [(1,), (2,)])
+    lake.crash_weir()
+    lake.source("truncate u")
+    lake.problem("has also erased the rows .* sink.lake")
+
+
+@full_scenario
 def key_with_fewer_columns(lake):
     def typed(**row):
         fields = [{"field": each, "type": "int32"} for each in row]

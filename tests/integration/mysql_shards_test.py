@@ -1,8 +1,10 @@
 """Goal: the DDL of one shard keeps the values of another in their common copy, or is a problem.
 Method: merge two servers through one topic or two sinks, and migrate one after the other."""
+import os
 import re
+import signal
 
-from mysql_pipeline import ITEMS, main
+from mysql_pipeline import ITEMS, main, numbers
 from pipeline_process import weir
 from postgres_capture import component
 from sync_edits import problem, reset
@@ -185,6 +187,37 @@ def a_reset_replaces_the_rows_of_all_shards(shop):
     reset(shop, "shop")
     shop.expect("select id from public.items", 1, 2, 3, 4)
     assert not shop.weir.trace("copy") and not shop.source_problems()
+
+
+@scenario
+def two_truncates_in_one_batch_do_not_hide_an_erasure(shop):
+    shop.source("create table other(id int primary key); insert into other values (9)")
+    shop.capture = {"format": "debezium", "topic": "shop.all", "skipped.operations": "none"}
+    shop.source(ITEMS + "drop table marks")
+    shop.more = """[transform.total]
+sql = 'select count(*) as n from "shop.all"'
+to = "total"
+"""
+    shop.run()
+    with shop.weir.reader(topics={"shop.all"}, keep=False) as reader:
+        shop.until(lambda: reader.poll() is not None and reader.count >= 4, "the snapshot")
+    shop.weir.stop()
+    shop.source("truncate items; truncate items")
+    shop.run()
+    shop.reports("has also erased the rows")
+
+
+@scenario
+def the_truncate_of_a_new_shard_before_a_large_insert(shop):
+    merge_databases(shop, {"smt": [ROUTER], "skipped.operations": "none", "max.batch.size": 100},
+                    {})
+    shop.cleanup.callback(shop.server.sql, "drop database if exists east")
+    os.kill(shop.weir.process.pid, signal.SIGSTOP)
+    shop.source(f"""create database east; create table east.items like items;
+        insert into east.items(id) values (1); truncate east.items;
+        insert into east.items(id) select g from {numbers(1000)}""")
+    os.kill(shop.weir.process.pid, signal.SIGCONT)
+    shop.reports("has also erased the rows")
 
 
 main()

@@ -523,7 +523,9 @@ class event_writer::state {
     }
 
     std::string_view truncate() {
-        truncates_.push_back({std::string(table_->topic()), static_cast<std::int64_t>(rows_)});
+        truncates_.push_back({std::string(table_->topic()),
+                              relation_->schema + "." + relation_->table,
+                              static_cast<std::int64_t>(rows_)});
         const auto value = event(operation::truncate, nullptr, false, nullptr);
         add(table_->topic(), sdk::null_value(), value);
         if (options_.format == event_format::exact) mark_keyed(*relation_);

@@ -19,16 +19,12 @@
 #include "connect/abi/plugin.h"
 #include "connect/cdc/events/dialect.hpp"
 #include "connect/cdc/events/table_activity.hpp"
+#include "connect/cdc/events/written_truncates.hpp"
 #include "connect/cdc/model/change.hpp"
 
 namespace weir::connect::cdc {
 
 class table_schema;
-
-struct written_truncate {
-    std::string topic;
-    std::int64_t run = 0;  // equal for truncates without a row between them
-};
 
 class event_writer {
   public:

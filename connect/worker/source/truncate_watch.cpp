@@ -83,10 +83,13 @@ truncate_watch::verdict truncate_watch::judge(const core::table_topics::truncate
     const auto own = ledger_.erasure_by(written);
     if (own == lasting) report(source.name, users.view);
     const bool is_exact = source.settings.text("format") == "exact";
-    // Without schemas, any copy may merge the tables that a router has brought together.
-    const auto blind_copy = source.traits.has_schemas ? "" : users.blind_copy;
-    if (own == lasting && !source.traits.has_schemas)
-        report(source.name, is_exact || written.spares ? blind_copy : users.copy);
+    // Without schemas, the names of the tables do not show which of them a copy merges.
+    const bool is_ambiguous = !source.traits.has_schemas;
+    const auto merging_copy = [&](bool are_exact) {
+        if (!is_ambiguous) return users.single_copy;
+        return are_exact ? users.blind_copy : users.copy;
+    };
+    if (own == lasting) report(source.name, merging_copy(is_exact));
     const bool is_known = users.sources.empty() || others_ms_ > written.at_ms;
     verdict out = {.is_settled = is_known && own == none, .needs_ledgers = !is_known};
     for (const auto& each : users.sources) {
@@ -96,8 +99,10 @@ truncate_watch::verdict truncate_watch::judge(const core::table_topics::truncate
         out.is_settled &= erasure == none;
         out.needs_ledgers |= erasure != none && !(users.view.empty() && users.copy.empty());
         if (erasure == lasting) report(each.name, users.view);
-        if (other->second.erasure_by(written, true) == lasting)
-            report(each.name, each.is_exact && is_exact ? blind_copy : users.copy);
+        const bool are_exact = each.is_exact && is_exact;
+        if (erasure == lasting) report(each.name, merging_copy(are_exact));
+        if (!are_exact && other->second.erasure_by(written, true) == lasting)
+            report(each.name, users.copy);
     }
     return out;
 }

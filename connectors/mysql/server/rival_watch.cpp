@@ -47,9 +47,13 @@ std::vector<rival> find_rivals(const connection_settings& login, const server_fa
 bool repeats_gtids(const server_facts& other, const server_facts& known) {
     // A replica may have got transactions since `other` was read.
     if (known.replica.is_receiving) return false;
-    return other.is_mariadb
-               ? !other.history.contains(known.history.of_server(other.server_id))
-               : !other.end.gtids.contains(known.end.gtids.of_server(other.gtid_origin()));
+    // One that was rebuilt as a replica has lost them too, but has made no new ones.
+    if (other.is_mariadb) {
+        const auto own = other.history.of_server(other.server_id);
+        return !own.text().empty() && !own.contains(known.history.of_server(other.server_id));
+    }
+    const auto own = other.end.gtids.of_server(other.gtid_origin());
+    return !own.empty() && !own.contains(known.end.gtids.of_server(other.gtid_origin()));
 }
 
 // Empty if `current` has all transactions of the rival.

@@ -100,6 +100,16 @@ void task_report::update_topics() {
     unfinished_.assign(unfinished.begin(), unfinished.end());
 }
 
+void task_report::note_truncates() {
+    const auto written = task_.writer->truncates();
+    if (written.empty()) return;
+    cdc::topic_tables tables;
+    for (const auto& [name, topic] : topics_) {
+        if (task_.tables.find(name) != nullptr) tables[topic].insert(name.text());
+    }
+    std::ranges::move(describe_truncates(written, tables), std::back_inserter(truncates_));
+}
+
 std::string task_report::describe_topics(sdk::source_batch& into) {
     if (std::exchange(status_version_, task_.tables.status_version()) !=
         task_.tables.status_version())
@@ -107,9 +117,9 @@ std::string task_report::describe_topics(sdk::source_batch& into) {
     into.set_loading(loading_);
     if (std::exchange(server_, task_.facts.fingerprint) != task_.facts.fingerprint)
         are_details_due_ = true;
-    const auto truncates = task_.writer->truncates();
+    note_truncates();
     const bool gives_topics = !into.open && !due_topics_.empty();
-    if (!std::exchange(are_details_due_, false) && !gives_topics && truncates.empty()) return {};
+    if (!std::exchange(are_details_due_, false) && !gives_topics && truncates_.empty()) return {};
     auto ids = tree::object();
     given_topics_.clear();
     for (const auto& [topic, id] :
@@ -118,15 +128,9 @@ std::string task_report::describe_topics(sdk::source_batch& into) {
         ids.set(topic, id);
     }
     into.create_topics(given_topics_);
-    std::map<std::string, int> spared;  // the tables of each topic that have no truncate
-    for (const auto& [name, topic] : topics_)
-        spared[topic] += !truncates.empty() && task_.tables.find(name) != nullptr ? 1 : 0;
-    for (const auto& each : truncates)
-        --spared[each.topic];
-    auto truncated = tree::array();
-    for (const auto& each : truncates)
-        truncated.push_back(tree::object(
-            {{"topic", each.topic}, {"run", each.run}, {"spares", spared[each.topic] > 0}}));
+    // The host ignores the truncate of a topic that it does not know yet.
+    const auto truncated =
+        due_topics_.empty() ? std::exchange(truncates_, {}) : std::vector<tree>();
     return tree::object(
                {{"ids", std::move(ids)},
                 {"server", server_},
@@ -134,7 +138,7 @@ std::string task_report::describe_topics(sdk::source_batch& into) {
                                                             : std::vector<std::string>())},
                 {"partial", tree::array_of(partial_)},
                 {"unfinished", tree::array_of(unfinished_)},
-                {"truncated", std::move(truncated)}})
+                {"truncated", tree::array_of(truncated)}})
         .dump();
 }
 

@@ -28,6 +28,7 @@ class task_report {
 
   private:
     void update_topics();
+    void note_truncates();
     void publish_rows(const table_state& table, std::uint64_t rows) const;
     void publish_reads() const;
 
@@ -42,6 +43,7 @@ class task_report {
     std::map<table_name, std::string> topics_;
     std::map<std::string, std::uint32_t> due_topics_;  // for the host to create, with ids
     std::vector<std::string> given_topics_;
+    std::vector<base::json::value> truncates_;  // that the host has yet to get
     std::vector<std::string> untruncated_;
     std::vector<std::string> loading_;
     std::vector<std::string> partial_;

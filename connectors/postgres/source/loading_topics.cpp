@@ -20,23 +20,15 @@ std::uint32_t table_identity(const opened_stream& opened, const table_facts& tab
                            " " + table.name());
 }
 
-// The member `truncated` of sdk::table_details_partition.
 std::vector<base::json::value> describe_truncates(std::span<const written_truncate> truncates,
                                                   const source_settings& settings,
                                                   const opened_stream& opened) {
     if (truncates.empty()) return {};
     const auto names = events_of(settings, opened);
-    std::map<std::string, int> spared;  // the tables of each topic that have no truncate
+    topic_tables tables;
     for (const auto* each : captured_tables(opened.captured.tables, opened.captured.via_root))
-        ++spared[topic_of(each->of, names)];
-    for (const auto& each : truncates)
-        --spared[each.topic];
-    std::vector<base::json::value> out;
-    for (const auto& each : truncates) {
-        out.push_back(base::json::value::object(
-            {{"topic", each.topic}, {"run", each.run}, {"spares", spared[each.topic] > 0}}));
-    }
-    return out;
+        tables[topic_of(each->of, names)].insert(each->of.schema + "." + each->of.table);
+    return connect::cdc::describe_truncates(truncates, tables);
 }
 
 }  // namespace
