@@ -1,6 +1,8 @@
 """Goal: after a takeover, DDL on tables that the source has never seen is followed or reported.
 Method: start the source at an offset before a backlog of statements, and read its topics."""
-from mysql_pipeline import ITEMS, main, mysql_only, take_over
+import json
+
+from mysql_pipeline import ITEMS, binlog_end, main, mysql_only, only_on, take_over
 from sync_pair import scenario
 
 TAKEN_TABLES = ITEMS + """create table log(n int); insert into log values (1);
@@ -222,6 +224,49 @@ def a_takeover_reports_keys_that_debezium_writes_differently(shop):
         create table reals(ratio float primary key)""", "do 0")
     shop.reports("column at of table shop.fine is in the key", "column ratio of table shop.reals")
     assert "shop.whole" not in shop.source_problems()
+
+
+def take_over_within(shop, transaction, rows_event, options=None):
+    """Starts the source as if Debezium had delivered the first row of this Write_rows event."""
+    offsets = binlog_end(shop)
+    offset = offsets[0]["offset"]
+    shop.source(transaction)
+    shown = shop.source(f"show binlog events in '{offset['file']}' from {offset['pos']}")
+    events = [(at, kind, text) for _, at, kind, _, _, text in shown if kind != "Annotate_rows"]
+    last = [at for at, each in enumerate(events) if each[1].startswith("Write_rows")][rows_event]
+    first = max(at for at in range(last) if events[at][2].startswith(("BEGIN", "XA START")))
+    offset |= {"pos": events[first][0], "event": last - first, "row": 1}
+    shop.capture = {"format": "debezium", "start_offsets": json.dumps(offsets), **(options or {})}
+    shop.run()
+
+
+@scenario
+@only_on("mariadb")  # With GTIDs, MySQL refuses such a transaction.
+def a_takeover_after_undone_rows_delivers_the_rest(shop):
+    shop.source("create table t(id int primary key); create table m(id int) engine = myisam")
+    take_over_within(shop, """begin; insert into t values (0); savepoint s;
+        insert into t values (1); insert into m values (1); rollback to s;
+        insert into t values (2); insert into t values (3); commit""", -2)
+    shop.settle()
+    assert shop.ids("t") == [3]
+
+
+@scenario
+def a_takeover_at_an_excluded_table_delivers_the_next_row(shop):
+    shop.source("""create table t(id int primary key); create table audit like t;
+        create trigger audits after insert on t for each row insert into audit values (new.id)""")
+    take_over_within(shop, "insert into t values (1), (2)", 1, {"tables": ["*", "!audit"]})
+    shop.settle()
+    assert shop.ids("t") == [2]
+
+
+@scenario
+@only_on("mariadb")
+def a_takeover_within_an_xa_transaction_names_the_cause(shop):
+    shop.source("create table t(id int primary key)")
+    take_over_within(shop, """xa start 'x'; insert into t values (1); xa end 'x'; xa prepare 'x';
+        xa commit 'x'""", 0)
+    shop.stops("within the XA transaction")
 
 
 main()

@@ -1,19 +1,30 @@
 #include "connect/cdc/events/written_truncates.hpp"
 
 #include <algorithm>
+#include <set>
 
 namespace weir::connect::cdc {
 
 std::vector<base::json::value> describe_truncates(std::span<const written_truncate> truncates,
                                                   const topic_tables& tables) {
-    std::map<std::pair<std::string, std::int64_t>, std::set<std::string>> runs;
-    for (const auto& each : truncates)
-        runs[{each.topic, each.run}].insert(each.table);
+    struct truncated_tables {
+        std::set<std::string_view> names;
+        std::set<std::uint32_t> ids;
+    };
+    std::map<std::pair<std::string, std::int64_t>, truncated_tables> runs;
+    for (const auto& each : truncates) {
+        auto& run = runs[{each.topic, each.topic_run}];
+        run.names.insert(each.table.name);
+        run.ids.insert(each.table.id);
+    }
     std::vector<base::json::value> out;
     for (const auto& each : truncates) {
         const auto found = tables.find(each.topic);
-        const bool spares = found != tables.end() &&
-                            !std::ranges::includes(runs[{each.topic, each.run}], found->second);
+        const auto& run = runs[{each.topic, each.topic_run}];
+        const auto is_spared = [&](const table_label& table) {
+            return !run.names.contains(table.name) && !run.ids.contains(table.id);
+        };
+        const bool spares = found != tables.end() && std::ranges::any_of(found->second, is_spared);
         out.push_back(base::json::value::object(
             {{"topic", each.topic}, {"run", each.run}, {"spares", spares}}));
     }

@@ -2,8 +2,8 @@
 // its topic. Pure.
 #pragma once
 
+#include <cstdint>
 #include <map>
-#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -12,14 +12,20 @@
 
 namespace weir::connect::cdc {
 
-struct written_truncate {
-    std::string topic;
-    std::string table;     // "schema.table"
-    std::int64_t run = 0;  // equal for truncates without a row between them
+// A rename keeps the id of a table, and a replacement keeps its name.
+struct table_label {
+    std::string name;  // "schema.table"
+    std::uint32_t id = 0;
 };
 
-// The captured tables of each topic, as "schema.table".
-using topic_tables = std::map<std::string, std::set<std::string>>;
+struct written_truncate {
+    std::string topic;
+    table_label table;
+    std::int64_t run = 0;        // equal for truncates without a row between them
+    std::int64_t topic_run = 0;  // the same for the truncates and rows of one topic
+};
+
+using topic_tables = std::map<std::string, std::vector<table_label>>;
 
 // The member `truncated` of sdk::table_details_partition.
 std::vector<base::json::value> describe_truncates(std::span<const written_truncate> truncates,

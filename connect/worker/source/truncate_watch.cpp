@@ -101,8 +101,8 @@ truncate_watch::verdict truncate_watch::judge(const core::table_topics::truncate
         if (erasure == lasting) report(each.name, users.view);
         const bool are_exact = each.is_exact && is_exact;
         if (erasure == lasting) report(each.name, merging_copy(are_exact));
-        if (!are_exact && other->second.erasure_by(written, true) == lasting)
-            report(each.name, users.copy);
+        if (other->second.erasure_by(written, true) == lasting)
+            report(each.name, are_exact ? users.blind_copy : users.copy);
     }
     return out;
 }

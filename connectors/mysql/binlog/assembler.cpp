@@ -274,6 +274,7 @@ result<> assembler::add_statement(statement parsed) {
             break;
         case verb::savepoint:
             current_.part = current_.savepoints[parsed.name] = ++last_number_;
+            current_.kept_before[current_.part] = current_.kept_events;
             return keep({});
         case verb::rollback_to: {
             const auto found = current_.savepoints.find(parsed.name);
@@ -283,6 +284,10 @@ result<> assembler::add_statement(statement parsed) {
                 return {};
             }
             current_.part = found->second;
+            current_.kept_events = current_.kept_before[current_.part];
+            if (auto& taken = current_.facts.takeover;
+                taken && taken->events >= current_.kept_events)
+                taken = {current_.kept_events, 0};
             if (auto undone = log_.abort(current_.log, current_.part); !undone)
                 return fail(undone.error(), error_kind::temporary);
             return keep({});
@@ -332,7 +337,13 @@ result<> assembler::add_rows(std::string_view bytes, const event& next) {
                 "while autocommit is off";
         current_.facts.missing.insert({std::nullopt, std::move(reason)});
     }
-    if (!table || !table->is_wanted) return {};
+    if (!table || !table->is_wanted) {
+        // Debezium's rows of this event must not count for the next kept one.
+        if (start_.takeover && current_.facts.takeover &&
+            current_.events == start_.takeover->events + 1)
+            current_.facts.takeover->rows = 0;
+        return {};
+    }
     if (!table->obstacle.empty())
         current_.facts.missing.insert({table->name, table->obstacle});
     else if (rows->has_all_columns || !table->is_captured)
@@ -358,6 +369,11 @@ result<> assembler::prepare(const event& next) {
     auto prepared = read_xa_prepare(next);
     if (!prepared) return damaged(next);
     if (!prepared->is_one_phase) {
+        if (current_.facts.takeover)
+            return fail("Debezium has stopped within the XA transaction at " + start_.from.text() +
+                            ". Let it deliver a later change that is not part of an XA "
+                            "transaction, and import its new offset",
+                        error_kind::gap);
         std::erase(xa_commits_, prepared->xid);
         // An earlier transaction of this name has ended without an event, as at MariaDB's shutdown.
         if (const auto earlier = find_prepared(prepared->xid); earlier != prepared_.end()) {

@@ -134,7 +134,8 @@ class assembler {
         std::uint32_t part = 0;    // of the log, since the last savepoint
         std::uint64_t events = 0;  // since its BEGIN
         std::uint64_t kept_events = 0;
-        binlog_point before = {};  // set when it is prepared
+        std::map<std::uint32_t, std::uint64_t> kept_before = {};  // each savepoint's part
+        binlog_point before = {};                                 // set when it is prepared
     };
     using prepared_list = std::vector<std::pair<std::string, open_transaction>>;
 

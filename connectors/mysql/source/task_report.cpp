@@ -105,7 +105,8 @@ void task_report::note_truncates() {
     if (written.empty()) return;
     cdc::topic_tables tables;
     for (const auto& [name, topic] : topics_) {
-        if (task_.tables.find(name) != nullptr) tables[topic].insert(name.text());
+        if (const auto* table = task_.tables.find(name))
+            tables[topic].push_back({name.text(), table->id});
     }
     std::ranges::move(describe_truncates(written, tables), std::back_inserter(truncates_));
 }
