@@ -74,8 +74,9 @@ class component_reader {
             check_required();
             check_shared_file();
         }
+        const auto own_directory = directory();
         made_.settings =
-            plugin::component_settings(made_.state_name(), directory(), std::move(settings_));
+            plugin::component_settings(made_.state_name(), own_directory, std::move(settings_));
         made_.settings.set_tolerant(made_.errors.tolerated == tolerance::all ||
                                     !made_.errors.dead_letter_topic.empty());
         made_.stream.is_tolerant = made_.errors.tolerated == tolerance::all;

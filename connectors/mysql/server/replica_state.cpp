@@ -218,7 +218,8 @@ result<bool> runs_galera(session& server) {
     std::map<std::string, std::string> values;
     for (const auto& row : *rows)
         values[row[0]] = row[1];
-    return runs_galera(values["wsrep_on"], values["wsrep_provider"]);
+    const auto& wsrep_on = values["wsrep_on"];
+    return runs_galera(wsrep_on, values["wsrep_provider"]);
 }
 
 }  // namespace weir::connectors::mysql
