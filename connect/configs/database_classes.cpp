@@ -91,7 +91,10 @@ constexpr key_rule debezium_binlog[] = {
         .unless("false|disable*"),
     refuse("gtid.source.includes|gtid.source.excludes",
            "the transactions of all servers are captured"),
-    refuse("include.query", "events never contain the statement").unless("false"),
+    refuse("include.query",
+           "events never contain the statement. On MariaDB it also changes the offset, so switch "
+           "it off in Debezium, and let that deliver a later change")
+        .unless("false"),
     refuse("table.ignore.builtin", "system databases are never captured").unless("true"),
     refuse("sourceinfo.struct.maker|transaction.metadata.factory|snapshot.query.mode",
            "Java classes cannot be loaded")

@@ -3,6 +3,7 @@ continues at Debezium's offset with the same keys. Method: the commands of docs/
 the real Debezium after its snapshot and within a transaction, and go back to it."""
 import json
 import os
+import re
 import subprocess
 import tempfile
 import tomllib
@@ -175,6 +176,36 @@ def take_over(server, connect, address, directory):
         guide.close()
 
 
+def take_over_when_idle(server, connect, address):
+    """Debezium has caught up with a transaction, whose END it has written, or with DDL."""
+    for name, statement, topic in (("ended", "insert into t (id) values (-7)", "ended.transaction"),
+                                   ("altered", "alter table typed comment 'x'", "altered")):
+        config = config_of(server, name, **{
+            "database.server.id": "79", "snapshot.mode": "no_data",
+            "provide.transaction.metadata": "true",
+            "schema.history.internal.kafka.bootstrap.servers": address})
+        connect.create(name, config)
+        wait_for(lambda name=name: connect.get(f"/connectors/{name}/offsets")["offsets"], SECONDS,
+                 "Debezium has read the schema")
+        server.sql(statement, "shop")
+        wait_for(lambda topic=topic: any(re.search(b'"END"|comment .x.', each.value())
+                                         for each in records(address, topic)),
+                 SECONDS, "Debezium has delivered the statement")
+        connect.ok("PUT", f"/connectors/{name}/stop")
+        connect.await_state(name, "STOPPED")
+        offsets = connect.get(f"/connectors/{name}/offsets")["offsets"]
+        print("Debezium stopped at", offsets[0]["offset"], flush=True)
+        with Worker() as worker:
+            worker.rest.ok("POST", "/connectors", {"name": name, "initial_state": "STOPPED",
+                                                   "config": config | names.PLAIN_JSON})
+            worker.rest.ok("PATCH", f"/connectors/{name}/offsets", {"offsets": offsets})
+            worker.rest.ok("PUT", f"/connectors/{name}/resume")
+            server.sql("update shop.typed set n = n + 1")
+            await_equal(lambda name=name, worker=worker: [
+                json.loads(each.value())["status"]
+                for each in records(worker.address, name + ".transaction")], ["BEGIN", "END"])
+
+
 def real_debezium():
     jars = run_tool("tests/peers/jars.sh", "debezium-mysql")
     servers = [(each,) for each in versions() if each in ("mariadb", "8.4")]
@@ -188,6 +219,10 @@ def real_debezium():
                   kafka_connect(settings) as (connect, address, directory)):
                 start_debezium(server, connect, address)
                 take_over(server, connect, address, directory)
+            with (MySql(*arguments) as server,
+                  kafka_connect(settings) as (connect, address, _)):
+                server.sql(TABLES + "; grant reload, lock tables, show databases on *.* to weir")
+                take_over_when_idle(server, connect, address)
 
 
 if __name__ == "__main__":

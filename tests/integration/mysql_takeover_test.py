@@ -3,6 +3,7 @@ Method: start the source at an offset before a backlog of statements, and read i
 import json
 
 from mysql_pipeline import ITEMS, binlog_end, main, mysql_only, only_on, take_over
+from mysql_server import execute
 from sync_pair import scenario
 
 TAKEN_TABLES = ITEMS + """create table log(n int); insert into log values (1);
@@ -226,7 +227,7 @@ def a_takeover_reports_keys_that_debezium_writes_differently(shop):
     assert "shop.whole" not in shop.source_problems()
 
 
-def take_over_within(shop, transaction, rows_event, options=None):
+def take_over_within(shop, transaction, rows_event, options=None, members=None):
     """Starts the source as if Debezium had delivered the first row of this Write_rows event."""
     offsets = binlog_end(shop)
     offset = offsets[0]["offset"]
@@ -235,7 +236,7 @@ def take_over_within(shop, transaction, rows_event, options=None):
     events = [(at, kind, text) for _, at, kind, _, _, text in shown if kind != "Annotate_rows"]
     last = [at for at, each in enumerate(events) if each[1].startswith("Write_rows")][rows_event]
     first = max(at for at in range(last) if events[at][2].startswith(("BEGIN", "XA START")))
-    offset |= {"pos": events[first][0], "event": last - first, "row": 1}
+    offset |= {"pos": events[first][0], "event": last - first, "row": 1} | (members or {})
     shop.capture = {"format": "debezium", "start_offsets": json.dumps(offsets), **(options or {})}
     shop.run()
 
@@ -248,7 +249,7 @@ def a_takeover_after_undone_rows_delivers_the_rest(shop):
         insert into t values (1); insert into m values (1); rollback to s;
         insert into t values (2); insert into t values (3); commit""", -2)
     shop.settle()
-    assert shop.ids("t") == [3]
+    assert shop.ids("t") == [3] and not shop.source_problems()
 
 
 @scenario
@@ -261,12 +262,49 @@ def a_takeover_at_an_excluded_table_delivers_the_next_row(shop):
 
 
 @scenario
-@only_on("mariadb")
+@only_on("mariadb")  # On MySQL, Debezium's offset is the end of the row event.
 def a_takeover_within_an_xa_transaction_names_the_cause(shop):
     shop.source("create table t(id int primary key)")
     take_over_within(shop, """xa start 'x'; insert into t values (1); xa end 'x'; xa prepare 'x';
         xa commit 'x'""", 0)
-    shop.stops("within the XA transaction")
+    shop.stops("within an XA transaction")
+
+
+@scenario
+@mysql_only
+def a_takeover_keeps_the_id_of_an_interrupted_transaction(shop):
+    shop.source("create table t(id int primary key)")
+    gtid = "11111111-1111-1111-1111-111111111111:7"
+    take_over_within(shop, "insert into t values (1), (2)", 0,
+                     {"provide.transaction.metadata": True}, {"transaction_id": gtid})
+    shop.settle()
+    assert [(each["source"]["gtid"], each["transaction"]["id"]) for each in shop.events("t")] == [
+        (gtid, gtid)]
+
+
+@scenario
+def a_takeover_reports_the_rollback_of_delivered_rows(shop):
+    shop.source(ITEMS)
+    with shop.source.connect() as session:
+        execute(session, """xa start 'x'; insert into items(id) values (4); xa end 'x';
+            xa prepare 'x'""")
+        take_over(shop, "do 0", "do 0")
+        assert not shop.source_problems()
+        execute(session, "xa rollback 'x'")
+    shop.reports("a rollback has undone changes")
+
+
+@scenario
+@only_on("mariadb")
+def a_takeover_accepts_an_offset_that_stays_at_ddl(shop):
+    shop.source(ITEMS)
+    offsets = binlog_end(shop)
+    offsets[0]["offset"]["event"] = 1
+    shop.source("create index by_n on items(n); insert into items(id) values (4)")
+    shop.capture = {"format": "debezium", "start_offsets": json.dumps(offsets)}
+    shop.run()
+    shop.settle()
+    assert shop.ids("items") == [4]
 
 
 main()

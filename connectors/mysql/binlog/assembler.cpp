@@ -35,6 +35,10 @@ bool is_ambiguous(const std::map<std::string, std::uint32_t>& savepoints,
     });
 }
 
+constexpr std::string_view xa_advice =
+    ". If Debezium has stopped within an XA transaction, let it deliver a later change of another "
+    "kind, and import its new offset";
+
 // The server writes its own statements in UTF-8, but labels them with the session's character set.
 bool is_written_by_server(std::string_view text, bool is_in_transaction) {
     // It rewrites a CREATE TABLE that has a query, or is LIKE a temporary table.
@@ -184,7 +188,10 @@ result<> assembler::count_event(const event& next) {
         return fail("Debezium has stopped within a transaction at " + start_.from.text() +
                         ", but this server has other events there",
                     error_kind::gap);
-    current_.facts.takeover = {current_.kept_events, start_.takeover->rows};
+    const bool is_end = next.type == event_type::xid ||
+                        (next.type == event_type::query && next.body.ends_with("COMMIT"));
+    current_.facts.takeover = {current_.kept_events, start_.takeover->rows, start_.takeover->id,
+                               is_end};
     return {};
 }
 
@@ -205,8 +212,18 @@ result<> assembler::add_content(std::string_view bytes, const event& next) {
                     ", which may change rows; a newer Weir is needed");
     }
     if (current_.log == 0)
-        return fail("the position " + cursor_.text() + " is within a transaction", error_kind::gap);
-    if (is_rows) return add_rows(bytes, next);
+        return fail("the position " + cursor_.text() + " is within a transaction" +
+                        (start_.takeover ? std::string(xa_advice) : ""),
+                    error_kind::gap);
+    if (is_rows) {
+        const auto kept = current_.kept_events;
+        auto added = add_rows(bytes, next);
+        // Debezium's rows of an event that is not kept must not count for the next one.
+        if (auto& taken = current_.facts.takeover;
+            taken && taken->events == kept && current_.kept_events == kept)
+            taken->rows = 0;
+        return added;
+    }
     if (is_query) return add_query(next);
     if (next.type == table_map) return add_table_map(bytes, next);
     if (next.type == xa_prepare) return prepare(next);
@@ -226,6 +243,10 @@ void assembler::begin(gtid_event first, const event& next) {
     current_.has_begun = first.opens_transaction;
     current_.is_uncommitted_alter = first.is_uncommitted_alter;
     current_.events = first.opens_transaction ? 1 : 0;
+    // After DDL on MariaDB, the offset of some versions of Debezium stays at its GTID.
+    if (start_.takeover && start_.is_mariadb && !first.opens_transaction &&
+        start_.takeover->rows == 0 && current_.facts.begin == start_.from.place())
+        current_.facts.takeover.emplace();
     last_number_ = std::max(last_number_ + 1, 1U);
     current_.log = current_.part = last_number_;
 }
@@ -284,10 +305,7 @@ result<> assembler::add_statement(statement parsed) {
                 return {};
             }
             current_.part = found->second;
-            current_.kept_events = current_.kept_before[current_.part];
-            if (auto& taken = current_.facts.takeover;
-                taken && taken->events >= current_.kept_events)
-                taken = {current_.kept_events, 0};
+            undo_events();
             if (auto undone = log_.abort(current_.log, current_.part); !undone)
                 return fail(undone.error(), error_kind::temporary);
             return keep({});
@@ -311,6 +329,16 @@ result<> assembler::add_statement(statement parsed) {
     }
     if (!current_.has_begun) commit();
     return {};
+}
+
+// After ROLLBACK TO.
+void assembler::undo_events() {
+    const auto kept = current_.kept_events = current_.kept_before[current_.part];
+    auto& taken = current_.facts.takeover;
+    if (!taken || taken->events < kept) return;
+    current_.facts.undoes_earlier_rows |= taken->events > kept;
+    taken->events = kept;
+    taken->rows = 0;
 }
 
 result<> assembler::add_table_map(std::string_view bytes, const event& next) {
@@ -337,13 +365,7 @@ result<> assembler::add_rows(std::string_view bytes, const event& next) {
                 "while autocommit is off";
         current_.facts.missing.insert({std::nullopt, std::move(reason)});
     }
-    if (!table || !table->is_wanted) {
-        // Debezium's rows of this event must not count for the next kept one.
-        if (start_.takeover && current_.facts.takeover &&
-            current_.events == start_.takeover->events + 1)
-            current_.facts.takeover->rows = 0;
-        return {};
-    }
+    if (!table || !table->is_wanted) return {};
     if (!table->obstacle.empty())
         current_.facts.missing.insert({table->name, table->obstacle});
     else if (rows->has_all_columns || !table->is_captured)
@@ -370,9 +392,8 @@ result<> assembler::prepare(const event& next) {
     if (!prepared) return damaged(next);
     if (!prepared->is_one_phase) {
         if (current_.facts.takeover)
-            return fail("Debezium has stopped within the XA transaction at " + start_.from.text() +
-                            ". Let it deliver a later change that is not part of an XA "
-                            "transaction, and import its new offset",
+            return fail("the position " + start_.from.text() + " is within a prepared transaction" +
+                            std::string(xa_advice),
                         error_kind::gap);
         std::erase(xa_commits_, prepared->xid);
         // An earlier transaction of this name has ended without an event, as at MariaDB's shutdown.
@@ -401,6 +422,7 @@ void assembler::end_prepared(const statement& parsed) {
     if (xa_commits_.size() > xa_commits_max) xa_commits_.pop_front();
     if (found == prepared_.end()) {
         current_.facts.lacks_prepare = parsed.is == verb::xa_commit;
+        current_.facts.undoes_earlier_rows = parsed.is == verb::xa_rollback;
         return;
     }
     if (parsed.is == verb::xa_commit) {

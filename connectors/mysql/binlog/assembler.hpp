@@ -37,6 +37,8 @@ struct missing_rows {
 struct taken_over {
     std::uint64_t events = 0;
     std::uint64_t rows = 0;
+    std::string id = {};   // its transaction_id, if that is a GTID
+    bool has_end = false;  // it has delivered the commit too
 
     // It may have stopped between the records of its last row.
     cdc::earlier_delivery delivery_of(std::uint64_t event, std::uint64_t row) const {
@@ -55,9 +57,10 @@ struct transaction {
     std::uint32_t server_id = 0;
     binlog_place begin = {};
     binlog_place end = {};
-    std::string xid = {};           // of an XA COMMIT or XA ROLLBACK
-    std::string prepare_file = {};  // has the rows of an XA COMMIT
-    bool lacks_prepare = false;     // an XA COMMIT whose rows precede the stream
+    std::string xid = {};              // of an XA COMMIT or XA ROLLBACK
+    std::string prepare_file = {};     // has the rows of an XA COMMIT
+    bool lacks_prepare = false;        // an XA COMMIT whose rows precede the stream
+    bool undoes_earlier_rows = false;  // that precede the stream, and Debezium may have delivered
     std::set<missing_rows> missing = {};
     doubtful_tables doubts = {};
     std::vector<statement> ddl = {};          // precedes the rows
@@ -148,6 +151,7 @@ class assembler {
     void begin(gtid_event first, const event& next);
     result<> add_query(const event& next);
     result<> add_statement(statement parsed);
+    void undo_events();
     result<> add_table_map(std::string_view bytes, const event& next);
     result<> add_rows(std::string_view bytes, const event& next);
     prepared_list::iterator find_prepared(const std::string& xid);

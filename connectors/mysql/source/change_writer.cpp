@@ -149,7 +149,9 @@ result<> change_writer::begin(const transaction& committed) {
     has_records_ = false;
     event_count_ = 0;
     tables_.clear();
-    task.origin.gtid = committed.id.text();
+    // Debezium's offset follows the event that has the GTID.
+    task.origin.gtid =
+        committed.takeover && !committed.id.is_set() ? committed.takeover->id : committed.id.text();
     task.origin.thread = committed.thread;
     task.origin.server_id = committed.server_id;
     task.origin.row = 0;
@@ -157,6 +159,11 @@ result<> change_writer::begin(const transaction& committed) {
     place_ = {.at = context_.commit};
     author_ = {committed.id, committed.end, task.facts.is_mariadb ? committed.xid : ""};
     if (committed.lacks_prepare) repair_all();
+    if (committed.undoes_earlier_rows && task.stored.taken_at &&
+        task.settings.events.format != cdc::event_format::exact)
+        task.note_doubt(
+            "a rollback has undone changes from before the new offset, which Debezium may have "
+            "delivered; `weir verify` shows whether the copies have them");
     for (const auto& each : committed.ddl) {
         if (auto followed = follow_ddl(each); !followed) return followed;
     }
@@ -476,6 +483,8 @@ void change_writer::check_placeholders(table_state& table) {
 
 bool change_writer::write_change(const cdc::row_change& change, cdc::earlier_delivery delivered) {
     auto& task = with_.task;
+    if (delivered == cdc::earlier_delivery::all && with_.stream.committed()->takeover->has_end)
+        return false;
     if (!std::exchange(has_records_, true) && delivered == cdc::earlier_delivery::none)
         task.writer->begin(context_);
     place_.now_us = task.counts.last_event_us = task.now_us;

@@ -146,7 +146,7 @@ bool read_stream(const tree& json, position& into) {
         into.last_server_id = number_of<std::uint32_t>(id);
     if (const auto& taken = json["takeover"]; taken.is_object())
         into.takeover = {number_of<std::uint64_t>(taken["event"]),
-                         number_of<std::uint64_t>(taken["row"])};
+                         number_of<std::uint64_t>(taken["row"]), std::string(taken["id"].string())};
     return read_point(json["reached"], into.reached) && read_point(json["resume"], into.resume) &&
            read_point(json["taken_at"], into.taken_at) &&
            read_handovers(json["handovers"], into.handovers) &&
@@ -438,8 +438,9 @@ std::string offset_of(const position& at) {
     if (!at.handovers.empty()) out.set("handovers", json_of(at.handovers));
     if (at.last_server_id) out.set("last_server_id", *at.last_server_id);
     if (at.takeover)
-        out.set("takeover",
-                tree::object({{"event", at.takeover->events}, {"row", at.takeover->rows}}));
+        out.set("takeover", tree::object({{"event", at.takeover->events},
+                                          {"row", at.takeover->rows},
+                                          {"id", at.takeover->id}}));
     if (!at.stale_tables.empty()) out.set("stale_tables", json_of(at.stale_tables));
     if (at.has_flushed_lazily) out.set("lazy_flush", true);
     if (at.has_unsynced_binlog) out.set("unsynced_binlog", true);

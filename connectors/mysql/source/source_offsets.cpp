@@ -98,6 +98,8 @@ sdk::outcome move_position(const sdk::host& host, const source_settings& setting
     stored.replaces_rows = false;  // No snapshot follows that would bring the rows back.
     if (count_of(offset["event"]) > 0 || count_of(offset["row"]) > 0)
         stored.takeover = {count_of(offset["event"]), count_of(offset["row"])};
+    if (const auto id = offset["transaction_id"].string(); stored.takeover && gtid_set::parse(id))
+        stored.takeover->id = id;
     // Debezium's set is not always whole, but its file and offset are exact on the same server.
     const bool has_file = facts->has_file(stored.reached->file);
     const bool is_same_server =
