@@ -44,9 +44,11 @@ struct topic_users {
     // "KIND.NAME" of a view that reads it, or of a view or Postgres sink behind SQL that reads it.
     // Empty if there is none.
     std::string view;
-    std::string copy;         // the same for a sink that keeps rows and reads it directly
-    std::string blind_copy;   // such a sink that does not tell the sources of exact events apart
-    std::string single_copy;  // a blind one that writes all tables to one
+    std::string copy;  // "KIND.NAME" of a sink that keeps rows and reads the topic directly
+    // Like `copy`, but the sink cannot distinguish the sources of exact events, as with Iceberg.
+    std::string blind_copy;
+    // Like `blind_copy`, and the sink's option `table` has neither {table} nor {schema}.
+    std::string single_copy;
     bool has_stateful_writer = false;
     bool has_captured_events = false;  // its only writer is a capture that does not unwrap
     // Its records are captured rows without their operation, or stateless results of those.

@@ -1,6 +1,5 @@
 """Goal: the DDL of one shard keeps the values of another in their common copy, or is a problem.
 Method: merge two servers through one topic or two sinks, and migrate one after the other."""
-import os
 import re
 import signal
 
@@ -212,11 +211,11 @@ def the_truncate_of_a_new_shard_before_a_large_insert(shop):
     merge_databases(shop, {"smt": [ROUTER], "skipped.operations": "none", "max.batch.size": 100},
                     {})
     shop.cleanup.callback(shop.server.sql, "drop database if exists east")
-    os.kill(shop.weir.process.pid, signal.SIGSTOP)
+    shop.weir.process.send_signal(signal.SIGSTOP)
     shop.source(f"""create database east; create table east.items like items;
         insert into east.items(id) values (1); truncate east.items;
         insert into east.items(id) select g from {numbers(1000)}""")
-    os.kill(shop.weir.process.pid, signal.SIGCONT)
+    shop.weir.process.send_signal(signal.SIGCONT)
     shop.reports("has also erased the rows")
 
 

@@ -60,7 +60,7 @@ struct transaction {
     std::string xid = {};              // of an XA COMMIT or XA ROLLBACK
     std::string prepare_file = {};     // has the rows of an XA COMMIT
     bool lacks_prepare = false;        // an XA COMMIT whose rows precede the stream
-    bool undoes_earlier_rows = false;  // that precede the stream, and Debezium may have delivered
+    bool undoes_earlier_rows = false;  // it rolls back rows from before the start offset
     std::set<missing_rows> missing = {};
     doubtful_tables doubts = {};
     std::vector<statement> ddl = {};          // precedes the rows
@@ -137,7 +137,7 @@ class assembler {
         std::uint32_t part = 0;    // of the log, since the last savepoint
         std::uint64_t events = 0;  // since its BEGIN
         std::uint64_t kept_events = 0;
-        std::map<std::uint32_t, std::uint64_t> kept_before = {};  // each savepoint's part
+        std::map<std::uint32_t, std::uint64_t> kept_before = {};  // kept_events at each savepoint
         binlog_point before = {};                                 // set when it is prepared
     };
     using prepared_list = std::vector<std::pair<std::string, open_transaction>>;

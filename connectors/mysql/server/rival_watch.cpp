@@ -47,7 +47,7 @@ std::vector<rival> find_rivals(const connection_settings& login, const server_fa
 bool repeats_gtids(const server_facts& other, const server_facts& known) {
     // A replica may have got transactions since `other` was read.
     if (known.replica.is_receiving) return false;
-    // One that was rebuilt as a replica has lost them too, but has made no new ones.
+    // A server that was rebuilt as a replica has no GTIDs of its own, so it repeats none.
     if (other.is_mariadb) {
         const auto own = other.history.of_server(other.server_id);
         return !own.text().empty() && !own.contains(known.history.of_server(other.server_id));

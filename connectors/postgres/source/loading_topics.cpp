@@ -27,8 +27,7 @@ std::vector<base::json::value> describe_truncates(std::span<const written_trunca
     const auto names = events_of(settings, opened);
     topic_tables tables;
     for (const auto* each : captured_tables(opened.captured.tables, opened.captured.via_root))
-        tables[topic_of(each->of, names)].push_back(
-            {each->of.schema + "." + each->of.table, each->of.id});
+        tables[topic_of(each->of, names)].push_back({each->name(), each->of.id});
     return connect::cdc::describe_truncates(truncates, tables);
 }
 
