@@ -3,7 +3,7 @@ compiler spends most of its time on the same headers and templates.
 
 A name must mean the same in a group as in its own file. So two files are kept apart if both
 declare a private name in one namespace, or if one's private name hides a public name that the other
-uses. A file that leaves a macro defined is not grouped.
+includes and uses. A file that leaves a macro defined is not grouped.
 
 Input: one line `TARGET;DIRECTORY;SOURCE...` per target. Output: CMake code that sets UNITY_GROUP.
 The argument is the build directory. Its generated sources do not exist yet and are not grouped.
@@ -13,6 +13,7 @@ import re
 import sys
 from collections.abc import Iterator
 from dataclasses import dataclass
+from functools import cache
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
@@ -40,10 +41,53 @@ def declarations(text: str) -> Iterator[tuple[str, str, bool]]:
                 yield found.group(1), line, is_private
 
 
-def public_names() -> set[str]:
-    folders = [each for each in ROOT.iterdir() if (each / "README.md").exists()]
-    return {name for folder in folders for path in folder.rglob("*.[ch]pp")
-            for name, _, is_private in declarations(path.read_text("utf-8")) if not is_private}
+@cache
+def text_of(path: Path) -> str:
+    return path.read_text("utf-8")
+
+
+@cache
+def includes_of(path: Path) -> frozenset[Path]:
+    """A generated header does not exist yet, so it stands for the headers of the nearest folder."""
+    found: set[Path] = set()
+    for name in re.findall(r'^#include "(.*)"', text_of(path), re.M):
+        if (ROOT / name).is_file():
+            found.add(ROOT / name)
+        else:
+            found.update(next(filter(Path.is_dir, (ROOT / name).parents)).glob("*.hpp"))
+    return frozenset(found)
+
+
+def files_in(path: Path) -> set[Path]:
+    """A file and all the files of the tree that it includes."""
+    found: set[Path] = set()
+    added = {path}
+    while added:
+        found |= added
+        added = {each for file in added for each in includes_of(file)} - found
+    return found
+
+
+@cache
+def imports_of(path: Path) -> frozenset[str]:
+    """The ends of the namespaces that a `using namespace` names anywhere in the file."""
+    names = re.findall(r"using namespace (?:[\w:]*::)?(\w+);", text_of(path))
+    return frozenset(f"::{each}::" for each in names)
+
+
+def namespace_of(text: str) -> str:
+    """The only namespace of a file, followed by "::". Empty if it has none, or several."""
+    opened = re.findall(r"^namespace (\S*) ?\{$", text, re.M)
+    return opened[0] + "::" if opened and opened[0] and not any(opened[1:]) else ""
+
+
+@cache
+def public_names(path: Path) -> frozenset[tuple[str, str]]:
+    """(name, the namespace within which it needs no qualifier). Functions need none anywhere,
+    because their arguments can find them."""
+    namespace = namespace_of(text_of(path))
+    return frozenset((name, "" if "(" in line else namespace)
+                     for name, line, is_private in declarations(text_of(path)) if not is_private)
 
 
 @dataclass
@@ -69,16 +113,19 @@ class Source:
                 not (self.hides(other) or other.hides(self) or self.redeclares(other)))
 
 
-def source_of(path: str, text: str, public: set[str]) -> Source:
+def source_of(path: str, text: str) -> Source:
     private = {name: line if re.match(r"(using|namespace) .*;", line) else path
                for name, line, is_private in declarations(text)
                if is_private and line != COMMON_ALIAS}
     words = set(re.findall(r"(?<![.>:\w])\w+", re.sub(r'//.*|"(?:\\.|[^"\\\n])*"', "", text)))
     directives = set(re.findall(r"^using namespace (?!std::\w+_literals)(.*);", text, re.M))
-    opened = re.findall(r"^namespace (\S*) ?\{$", text, re.M)
-    is_known = opened and opened[0] and not any(opened[1:]) and not directives
-    return Source(path, len(text), opened[0] + "::" if is_known else "", directives, private,
-                  (words & public) - private.keys())
+    namespace = "" if directives else namespace_of(text)
+    files = files_in(Path(path))
+    imports = tuple({each for file in files for each in imports_of(file)})
+    used = {name for file in files for name, within in public_names(file)
+            if name in words
+            and (not namespace or namespace.startswith(within) or within.endswith(imports))}
+    return Source(path, len(text), namespace, directives, private, used - private.keys())
 
 
 def leaves_macro(text: str) -> bool:
@@ -86,13 +133,13 @@ def leaves_macro(text: str) -> bool:
     return "define" in last.values()
 
 
-def groups_of(paths: list[str], public: set[str]) -> list[list[str]]:
+def groups_of(paths: list[str]) -> list[list[str]]:
     groups: list[list[Source]] = []
     for path in paths:
-        text = Path(path).read_text("utf-8")
+        text = text_of(Path(path))
         if leaves_macro(text):
             continue
-        source = source_of(path, text, public)
+        source = source_of(path, text)
         for group in groups:
             has_room = sum(each.size for each in group) + source.size <= SIZE_MAX
             if has_room and all(source.fits(each) for each in group):
@@ -104,13 +151,12 @@ def groups_of(paths: list[str], public: set[str]) -> list[list[str]]:
 
 
 def main() -> None:
-    public = public_names()
     for line in sys.stdin.read().splitlines():
         target, directory, *sources = line.split(";")
         paths = [os.path.normpath(os.path.join(directory, each)) for each in sources]
         paths = [each for each in paths
                  if each.endswith(".cpp") and not each.startswith(sys.argv[1] + os.sep)]
-        for number, group in enumerate(groups_of(paths, public)):
+        for number, group in enumerate(groups_of(paths)):
             quoted = " ".join(f'"{each}"' for each in group)
             print(f"set_source_files_properties({quoted}\n"
                   f"  TARGET_DIRECTORY {target} PROPERTIES UNITY_GROUP {target}_{number})")
