@@ -1,7 +1,7 @@
 # Rebuilds everything after an upgrade of a system header or of the compiler. A package gives its
 # files the time at which it was built, so Ninja takes the old objects for current, and clang then
-# refuses the precompiled headers. Every source includes an empty stamp, which system_headers.py
-# touches at the start of a build if it finds such a change.
+# refuses the precompiled headers. Every source includes a stamp, which system_headers.py
+# changes at the start of a build if it finds such a change.
 set(stamp ${PROJECT_BINARY_DIR}/system_headers.h)
 weir_targets_below(${PROJECT_SOURCE_DIR} targets)
 add_custom_target(weir_system_headers BYPRODUCTS ${stamp}
@@ -17,6 +17,6 @@ foreach(target ${targets})
   # GCC uses a precompiled header only as the first include. That header includes the stamp.
   get_target_property(precompiled ${target} PRECOMPILE_HEADERS_REUSE_FROM)
   if(NOT (precompiled AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU"))
-    target_compile_options(${target} PRIVATE "--include=${stamp}")
+    target_compile_options(${target} PRIVATE "SHELL:-include \"${stamp}\"")
   endif()
 endforeach()

@@ -1,8 +1,9 @@
-"""Touches a stamp if a file has changed or disappeared since the last call. New files do not count,
+"""Changes a stamp if a file has changed or disappeared since the last call. New files do not count,
 because installing another package changes nothing that was compiled before.
 
 Arguments: the stamp, the compiler, and the directories of the system headers.
 """
+import hashlib
 import json
 import os
 import sys
@@ -33,7 +34,10 @@ def main() -> None:
     changed = [path for path, version in known.items() if found.get(path) != version]
     if changed:
         print(f"{changed[0]} has changed; everything is compiled again")
-    if changed or not known or not stamp.exists():
+        # ccache ignores times and comments, and may miss a change of a macro or of the compiler.
+        digest = hashlib.sha256(json.dumps(found, sort_keys=True).encode()).hexdigest()
+        stamp.write_text(f"typedef int weir_system_{digest};\n")
+    elif not known or not stamp.exists():
         stamp.touch()
     if found != known:
         partial = stamp.with_suffix(".part")

@@ -5,9 +5,16 @@ endif()
 
 # With huge pages for its heap, the compiler is about a tenth faster.
 set(CMAKE_CXX_COMPILER_LAUNCHER env GLIBC_TUNABLES=glibc.malloc.hugetlb=1)
+# With jemalloc, clang is another sixth faster. GCC has its own allocator.
+find_library(WEIR_JEMALLOC libjemalloc.so.2)
+if(WEIR_JEMALLOC AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  list(APPEND CMAKE_CXX_COMPILER_LAUNCHER
+    LD_PRELOAD=${WEIR_JEMALLOC} MALLOC_CONF=thp:always,dirty_decay_ms:-1)
+endif()
 # Checkouts share what one of them has compiled: paths are relative to the source directory.
+# That is not possible with clang, whose precompiled headers contain absolute paths.
 find_program(CCACHE ccache)
-if(CCACHE)
+if(CCACHE AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   list(APPEND CMAKE_CXX_COMPILER_LAUNCHER
     CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1
     CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime ${CCACHE})

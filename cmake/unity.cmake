@@ -15,7 +15,8 @@ foreach(target ${targets})
   get_target_property(sources ${target} SOURCES)
   get_target_property(folder ${target} SOURCE_DIR)
   string(APPEND lines "${target};${folder};${sources}\n")
-  set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
+  set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP
+    UNITY_BUILD_RELOCATABLE ${PROJECT_IS_TOP_LEVEL})  # for ccache
 endforeach()
 file(WRITE ${PROJECT_BINARY_DIR}/unity-targets.txt "${lines}")
 execute_process(COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_LIST_DIR}/unity.py

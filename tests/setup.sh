@@ -6,7 +6,7 @@
 # requested again, so apt upgrades one only if a missing package depends on its newer version.
 set -euo pipefail
 packages=(
-  clang-19 lld-19 cmake ninja-build pkg-config python3 dpkg-dev file
+  clang-19 lld-19 libjemalloc2 cmake ninja-build pkg-config python3 dpkg-dev file
   libboost1.81-dev libtomlplusplus-dev prometheus-cpp-dev libgtest-dev libgmock-dev
   libbenchmark-dev librdkafka-dev libre2-dev libsimdjson-dev zlib1g-dev libpg-query-dev tzdata
   libsnappy-dev liblz4-dev libzstd-dev liblzma-dev libbz2-dev libisal-dev libsodium-dev liblmdb-dev
@@ -15,7 +15,7 @@ packages=(
 )
 tests=(
   clang-format-19 clang-tidy-19 libclang-19-dev llvm-19-dev git groff-base zsh iproute2
-  python3-venv chromium chromium-driver
+  ccache python3-venv chromium chromium-driver
 )
 # The runtime needs the current libc, and an upgrade of its headers means a complete rebuild.
 sanitizers=(libclang-rt-19-dev llvm-19 python3-venv)
