@@ -1,6 +1,6 @@
 """Goal: a build directory survives the upgrade of a system header, although the new file is older
-than the build. Method: build one library with a system header of our own, which the precompiled
-header includes; replace it as a package does, and look for its text in the library."""
+than the build. Method: compile one source with a system header of our own, which the precompiled
+header includes; replace it as a package does, and look for its text in the object file."""
 import os
 import tempfile
 from pathlib import Path
@@ -8,6 +8,7 @@ from pathlib import Path
 from deployment_steps import SOURCE, run
 
 PACKAGE_TIME = 1_700_000_000
+OBJECT = "base/CMakeFiles/weir_crc.dir/crc32c.cpp.o"
 
 
 def install(path, text, time=PACKAGE_TIME):
@@ -25,20 +26,21 @@ def main(place):
     include.mkdir()
     install_header(include, "one")
     os.environ["CPLUS_INCLUDE_PATH"] = str(include)
-    run("cmake", "--preset", "debug", "-S", SOURCE, "-B", build, "-DWEIR_SANITIZE=")
+    run("cmake", "--preset", "debug", "-S", SOURCE, "-B", build, "-DWEIR_SANITIZE=",
+        "-DWEIR_UNITY=OFF")
 
-    def compile_library():
-        return run("cmake", "--build", build, "--target", "weir_base")
+    def compile_source():
+        return run("cmake", "--build", build, "--target", OBJECT)
 
-    compile_library()
-    library = build / "base/libweir_base.a"
-    assert b"header one" in library.read_bytes()
+    compile_source()
+    compiled = build / OBJECT
+    assert b"header one" in compiled.read_bytes()
     install(include / "another_package.h", "")
-    assert "Building" not in compile_library(), "a new header is no reason to compile"
+    assert "Building" not in compile_source(), "a new header is no reason to compile"
     install_header(include, "two, which is longer", PACKAGE_TIME + 1)
-    assert f"{include}/algorithm has changed" in compile_library()
-    assert b"header two" in library.read_bytes() and b"header one" not in library.read_bytes()
-    assert "Building" not in compile_library(), "the upgrade is handled only once"
+    assert f"{include}/algorithm has changed" in compile_source()
+    assert b"header two" in compiled.read_bytes() and b"header one" not in compiled.read_bytes()
+    assert "Building" not in compile_source(), "the upgrade is handled only once"
 
 
 with tempfile.TemporaryDirectory(prefix="weir-upgrade.") as directory:
