@@ -65,7 +65,6 @@ class event_writer::state {
     void start_batch() {
         records_.clear();
         truncates_.clear();
-        last_truncates_.clear();
         memory_.clear(kept_bytes);
         source_.start_batch();
     }
@@ -208,7 +207,7 @@ class event_writer::state {
     std::vector<std::string> take_notices() { return notices_.take(); }
     table_activities take_activities() { return activities_.take(); }
     std::span<const weir_record> records() const { return records_; }
-    std::span<const written_truncate> truncates() const { return truncates_; }
+    std::span<const written_truncate> truncates() const { return truncates_.all(); }
     std::size_t bytes() const {
         return memory_.used_bytes() + records_.size() * sizeof(weir_record);
     }
@@ -523,26 +522,11 @@ class event_writer::state {
         ++record.header_count;
     }
 
-    void note_truncate() {
-        const auto run = static_cast<std::int64_t>(rows_);
-        const std::string topic(table_->topic());
-        auto& last = last_truncates_.try_emplace(topic, records_.size(), run, run).first->second;
-        const auto is_of_topic = [&](const weir_record& each) {
-            return sdk::view(each.topic) == topic;
-        };
-        if (last.run != run &&
-            std::ranges::any_of(std::span(records_).subspan(last.record + 1), is_of_topic))
-            last.topic_run = run;
-        last.record = records_.size();
-        last.run = run;
-        truncates_.push_back({topic,
-                              {relation_->schema + "." + relation_->table, relation_->id},
-                              run,
-                              last.topic_run});
-    }
-
     std::string_view truncate() {
-        note_truncate();
+        truncates_.add({.topic = std::string(table_->topic()),
+                        .table = {relation_->schema + "." + relation_->table, relation_->id},
+                        .run = static_cast<std::int64_t>(rows_)},
+                       records_);
         const auto value = event(operation::truncate, nullptr, false, nullptr);
         add(table_->topic(), sdk::null_value(), value);
         if (options_.format == event_format::exact) mark_keyed(*relation_);
@@ -593,12 +577,6 @@ class event_writer::state {
 
     event_options options_;
     const type_map& types_;
-    struct last_truncate {
-        std::size_t record = 0;  // its index in the batch
-        std::int64_t run = 0;
-        std::int64_t topic_run = 0;
-    };
-    std::map<std::string, last_truncate> last_truncates_;  // by topic
     std::set<std::string> reloading_;  // topics that await their first row after a truncate
     schema_book book_;
     std::unique_ptr<dialect> database_;
@@ -620,7 +598,7 @@ class event_writer::state {
     std::uint64_t generation_ = 0;
     std::vector<weir_record> records_;
     std::function<bool()> label_hook_;
-    std::vector<written_truncate> truncates_;
+    truncate_list truncates_;
     std::uint64_t rows_ = 0;
     std::uint64_t refreshed_at_ = 0;
     std::uint64_t next_refresh_ = 0;

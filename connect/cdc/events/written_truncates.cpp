@@ -2,8 +2,26 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
+
+#include "connect/sdk/outcome.hpp"
 
 namespace weir::connect::cdc {
+
+void truncate_list::add(written_truncate truncate, std::span<const weir_record> earlier) {
+    const auto is_of_topic = [&](const weir_record& each) {
+        return sdk::view(each.topic) == truncate.topic;
+    };
+    truncate.topic_run = truncate.run;
+    if (const auto found = last_.find(truncate.topic); found != last_.end()) {
+        const auto& last = truncates_[found->second.truncate];
+        if (last.run == truncate.run ||
+            std::ranges::none_of(earlier.subspan(found->second.record + 1), is_of_topic))
+            truncate.topic_run = last.topic_run;
+    }
+    last_[truncate.topic] = {truncates_.size(), earlier.size()};
+    truncates_.push_back(std::move(truncate));
+}
 
 std::vector<base::json::value> describe_truncates(std::span<const written_truncate> truncates,
                                                   const topic_tables& tables) {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/json/value.hpp"
+#include "connect/abi/plugin.h"
 
 namespace weir::connect::cdc {
 
@@ -23,6 +24,23 @@ struct written_truncate {
     table_label table;
     std::int64_t run = 0;        // equal for truncates without a row between them
     std::int64_t topic_run = 0;  // the same for the truncates and rows of one topic
+};
+
+// The truncate events of one batch.
+class truncate_list {
+  public:
+    // Sets its topic_run. `earlier` are the records of the batch that precede the event.
+    void add(written_truncate truncate, std::span<const weir_record> earlier);
+    void clear() { *this = {}; }
+    std::span<const written_truncate> all() const { return truncates_; }
+
+  private:
+    struct place {
+        std::size_t truncate = 0;  // in truncates_
+        std::size_t record = 0;    // in the batch
+    };
+    std::vector<written_truncate> truncates_;
+    std::map<std::string, place> last_;  // by topic
 };
 
 using topic_tables = std::map<std::string, std::vector<table_label>>;
