@@ -322,7 +322,7 @@ topic_users users_of(const component_list& all, const component& source, const s
                 continue;
             out.blind_copy = out.copy;
             if (const auto table = each->settings.text("table");
-                !table.empty() && !table.contains("{table}") && !table.contains("{schema}"))
+                !table.empty() && !(table.contains("{schema}") && table.contains("{table}")))
                 out.single_copy = out.copy;
         }
     }

@@ -47,7 +47,7 @@ struct topic_users {
     std::string copy;  // "KIND.NAME" of a sink that keeps rows and reads the topic directly
     // Like `copy`, but the sink cannot distinguish the sources of exact events, as with Iceberg.
     std::string blind_copy;
-    // Like `blind_copy`, and the sink's option `table` has neither {table} nor {schema}.
+    // Like `blind_copy`, and the sink's option `table` lacks {schema} or {table}.
     std::string single_copy;
     bool has_stateful_writer = false;
     bool has_captured_events = false;  // its only writer is a capture that does not unwrap

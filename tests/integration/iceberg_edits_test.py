@@ -297,16 +297,33 @@ def reset_is_a_problem_with_a_table_per_row(lake):
     lake.problem("may keep rows that the new snapshot")
 
 
-@full_scenario
-def truncate_of_one_of_two_tables_after_a_restart(lake):
-    lake.source("""create table t(id int primary key); create table u(like t including all);
-        insert into t values (1); insert into u values (2)""")
-    lake.capture({"table": "public.t", "from": ["all"]},
-                 {"format": "debezium", "topic": "all", "skipped.operations": "none"})
+def truncate_after_a_restart(lake, other, pattern):
+    """`pattern` merges public.t and `other` into public.t."""
+    lake.source(f"""create schema shard; create table t(id int primary key);
+        create table {other}(like t including all);
+        insert into t values (1); insert into {other} values (2)""")
+    lake.capture({"table": pattern, "from": ["all"]},
+                 {"format": "debezium", "topic": "all", "skipped.operations": "none",
+                  "tables": ["public.t", other]})
     lake.shows("t", [(1,), (2,)])
     lake.crash_weir()
-    lake.source("truncate u")
+    lake.source(f"truncate {other}")
     lake.problem("has also erased the rows .* sink.lake")
+
+
+@full_scenario
+def truncate_of_one_of_two_tables_after_a_restart(lake):
+    truncate_after_a_restart(lake, "public.u", "public.t")
+
+
+@full_scenario
+def truncate_of_a_table_merged_by_schema(lake):
+    truncate_after_a_restart(lake, "public.u", "{schema}.t")
+
+
+@full_scenario
+def truncate_of_a_table_merged_by_name(lake):
+    truncate_after_a_restart(lake, "shard.t", "public.{table}")
 
 
 @full_scenario
