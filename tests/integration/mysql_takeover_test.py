@@ -295,6 +295,34 @@ def a_takeover_reports_the_rollback_of_delivered_rows(shop):
 
 
 @scenario
+@only_on("mariadb")  # MySQL does not log these transactions.
+def a_takeover_reports_a_whole_rollback(shop):
+    shop.source("create table t(id int primary key)")
+    take_over_within(shop, """begin; insert into t values (1), (2);
+        create temporary table scratch(n int); rollback""", 0)
+    shop.reports("a rollback has undone changes")
+
+
+@scenario
+@only_on("mariadb")
+def a_takeover_reports_a_rollback_to_a_savepoint(shop):
+    shop.source("create table t(id int primary key); create table m(id int) engine = myisam")
+    take_over_within(shop, """begin; insert into t values (0); savepoint s;
+        insert into t values (1); insert into m values (1); rollback to s; commit""", -1)
+    shop.reports("a rollback has undone changes")
+
+
+@scenario
+@mysql_only
+def a_takeover_ignores_the_id_of_an_earlier_transaction(shop):
+    shop.source("create table t(id int primary key)")
+    stale = {"transaction_id": "11111111-1111-1111-1111-111111111111:7"}
+    take_over_within(shop, "insert into t values (1), (2)", 0, {}, stale)
+    shop.settle()
+    assert [each["source"]["gtid"] for each in shop.events("t")] == [None]
+
+
+@scenario
 @only_on("mariadb")
 def a_takeover_accepts_an_offset_that_stays_at_ddl(shop):
     shop.source(ITEMS)

@@ -289,6 +289,7 @@ result<> assembler::add_statement(statement parsed) {
         case verb::rollback:
             // Rows of tables without transactions have been logged before, with a COMMIT.
             log_.forget(current_.log);
+            undo_events(0);
             [[fallthrough]];
         case verb::commit:
             current_.has_begun = false;
@@ -305,7 +306,7 @@ result<> assembler::add_statement(statement parsed) {
                 return {};
             }
             current_.part = found->second;
-            undo_events();
+            undo_events(current_.kept_before[current_.part]);
             if (auto undone = log_.abort(current_.log, current_.part); !undone)
                 return fail(undone.error(), error_kind::temporary);
             return keep({});
@@ -320,7 +321,7 @@ result<> assembler::add_statement(statement parsed) {
                     {std::move(each), std::string(logged_statement), true, parsed.calls});
             break;
         case verb::call:
-            current_.facts.missing.insert({std::nullopt, std::string(logged_statement)});
+            current_.facts.missing.insert({std::nullopt, std::string(logged_statement), true});
             break;
         case verb::other:
             break;
@@ -331,9 +332,9 @@ result<> assembler::add_statement(statement parsed) {
     return {};
 }
 
-// After ROLLBACK TO.
-void assembler::undo_events() {
-    const auto kept = current_.kept_events = current_.kept_before[current_.part];
+// A rollback has left only the first `kept` events.
+void assembler::undo_events(std::uint64_t kept) {
+    current_.kept_events = kept;
     auto& taken = current_.facts.takeover;
     if (!taken || taken->events < kept) return;
     current_.facts.undoes_earlier_rows |= taken->events > kept;
@@ -406,8 +407,13 @@ result<> assembler::prepare(const event& next) {
         const auto& facts = current_.facts;
         open_transaction empty = {.facts = {.id = facts.id,
                                             .committed_us = facts.committed_us,
-                                            .server_id = facts.server_id},
+                                            .server_id = facts.server_id,
+                                            .begin = facts.begin},
                                   .log = ++last_number_};
+        // A logged statement may have written a table without transactions, which needs no commit.
+        for (const auto& each : facts.missing) {
+            if (each.is_statement) empty.facts.missing.insert(each);
+        }
         prepared_.emplace_back(std::move(prepared->xid), std::exchange(current_, std::move(empty)));
     }
     commit();

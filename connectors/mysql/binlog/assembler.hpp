@@ -151,7 +151,7 @@ class assembler {
     void begin(gtid_event first, const event& next);
     result<> add_query(const event& next);
     result<> add_statement(statement parsed);
-    void undo_events();
+    void undo_events(std::uint64_t kept);
     result<> add_table_map(std::string_view bytes, const event& next);
     result<> add_rows(std::string_view bytes, const event& next);
     prepared_list::iterator find_prepared(const std::string& xid);

@@ -95,7 +95,7 @@ backfill::backfill(const tools& with, std::function<void()> on_chunk)
                .on_chunk = std::move(on_chunk)}) {}
 
 bool backfill::skips_changes(const table_state& table, const logged_commit& by) const {
-    if (table.reads.empty() || !table.reads.front().is_required()) return false;
+    if (!table.awaits_required_read()) return false;
     // The source has not followed the foreign keys of an added table, so it would miss cascades.
     const auto& added_at = table.reads.front().added_at;
     if (added_at && !table.topic.has_records && by.precedes(*added_at) &&
@@ -434,7 +434,10 @@ void backfill::end_read() {
     if (auto& reread_us = with_.history.tables[table.name].reread_us;
         reread_us != 0 && table.reads.front().is_required())
         reread_us = with_.task.now_us;
-    if (table.reads.front().is_required()) table.masks.is_unread = false;
+    if (table.reads.front().is_required()) {
+        table.masks.is_unread = false;
+        table.replaced_reads = 0;
+    }
     with_.history.end(table, table.reads.front(), "");
     table.reads.erase(table.reads.begin());
     with_.task.tables.note_status(table);

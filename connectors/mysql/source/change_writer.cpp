@@ -62,6 +62,7 @@ result<> change_writer::write() {
             if (auto taken = take_event(**next); !taken) return taken;
             continue;
         }
+        repair_missing();
         repair_damaged();
         if (has_records_) task.writer->end(context_);
         ++task.counts.transactions;
@@ -115,7 +116,7 @@ result<> change_writer::follow_missing(const transaction& committed) {
             name && !is_harmless ? writes_other_tables(*task.server, *name) : false;
         if (!is_indirect) return pass(is_indirect);
         if (is_harmless || (name && !*is_indirect && !task.settings.captures(*name))) {
-            if (!is_harmless) follow_unknown_change(*name);
+            if (!is_harmless) changed_parents_.insert(*name);
             if (auto noted = note_side_effects(*name, each, label); !noted) return noted;
             continue;
         }
@@ -127,14 +128,26 @@ result<> change_writer::follow_missing(const transaction& committed) {
                 ". Correct the cause; then set on_gap to \"resnapshot\" to read the affected "
                 "tables again, or to \"accept\" to continue without these changes");
         task.host.warn(text + "; on_gap applies");
-        if (name) follow_unknown_change(*name);
-        for (auto& [known, table] : task.tables.all()) {
-            if (task.settings.on_gap == cdc::gap_action::resnapshot && table.is_present &&
-                (!name || each.is_statement || known == *name))
-                with_.events.reload(table, "has changes that the binlog lacks");
-        }
+        if (name) changed_parents_.insert(*name);
+        if (task.settings.on_gap != cdc::gap_action::resnapshot) continue;
+        // The transaction may yet create this table.
+        if (name) incomplete_.insert(*name);
+        if (name && !each.is_statement) continue;
+        for (const auto& [known, table] : task.tables.all())
+            incomplete_.insert(known);
     }
     return {};
+}
+
+// This must follow the whole rows of the transaction, because its missing changes may have deleted
+// them.
+void change_writer::repair_missing() {
+    for (const auto& name : std::exchange(changed_parents_, {}))
+        follow_unknown_change(name);
+    for (const auto& name : std::exchange(incomplete_, {})) {
+        if (auto* table = with_.task.tables.find(name))
+            with_.events.reload(*table, "has changes that the binlog lacks");
+    }
 }
 
 result<> change_writer::begin(const transaction& committed) {
@@ -269,8 +282,13 @@ void change_writer::write_truncate(table_state& table) {
                                          cdc::earlier_delivery::none);
     if (!is_written) return with_.events.masks().note_skipped_removal(table);
     with_.events.check_truncate_order(table);
-    if (!table.topic.has_records || with_.events.check_truncate(table))
-        with_.events.end_difference(table);
+    if (table.topic.has_records && !with_.events.check_truncate(table)) return;
+    // Without a key, the read would repeat the rows that the stream delivers before it.
+    if (table.awaits_required_read() && table.definition && table.definition->key.empty()) {
+        table.topic.was_truncated |= table.topic.has_records;
+        table.topic.has_records = table.topic.has_changes = false;
+    }
+    with_.events.end_difference(table);
 }
 
 result<> change_writer::take_event(const cdc::logged_message& logged) {

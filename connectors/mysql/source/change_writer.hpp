@@ -36,6 +36,7 @@ class change_writer {
     result<> note_side_effects(const table_name& name, const missing_rows& missing,
                                const std::string& label);
     result<> follow_missing(const transaction& committed);
+    void repair_missing();
     result<> begin(const transaction& committed);
     void repair_all();
     void repair_damaged();
@@ -75,6 +76,8 @@ class change_writer {
     cascaded_rows cascaded_;  // of the statement
     connect::data::toast_placeholder placeholder_;
     std::set<table_name> warned_;
+    std::set<table_name> changed_parents_;  // whose missing changes may have cascaded
+    std::set<table_name> incomplete_;       // to be read again after the transaction
 };
 
 }  // namespace weir::connectors::mysql

@@ -25,6 +25,7 @@ std::string shown_offset(const stored_positions& stored) {
     if (const auto& taken = stored.stream.takeover) {
         out.set("row", taken->rows);
         out.set("event", taken->events);
+        if (!taken->id.empty()) out.set("transaction_id", taken->id);
     }
     if (stored.stream.resume)
         out.set("warning", "an XA transaction is prepared; Debezium would lose it at this offset");
@@ -98,7 +99,9 @@ sdk::outcome move_position(const sdk::host& host, const source_settings& setting
     stored.replaces_rows = false;  // No snapshot follows that would bring the rows back.
     if (count_of(offset["event"]) > 0 || count_of(offset["row"]) > 0)
         stored.takeover = {count_of(offset["event"]), count_of(offset["row"])};
-    if (const auto id = offset["transaction_id"].string(); stored.takeover && gtid_set::parse(id))
+    // Without transaction metadata, Debezium keeps the id of some earlier transaction.
+    if (const auto id = offset["transaction_id"].string();
+        stored.takeover && settings.events.transaction_metadata && gtid_set::parse(id))
         stored.takeover->id = id;
     // Debezium's set is not always whole, but its file and offset are exact on the same server.
     const bool has_file = facts->has_file(stored.reached->file);

@@ -35,8 +35,7 @@ class table_names {
 };
 
 bool begins_load(const table_state& table) {
-    return !table.reads.empty() && table.reads.front().is_required() &&
-           table.reads.front().after.empty();
+    return table.awaits_required_read() && table.reads.front().after.empty();
 }
 
 // Returns whether a reset would skip changes that no snapshot replaces.

@@ -13,6 +13,7 @@ using tree = base::json::value;
 
 constexpr std::size_t problems_shown_max = 3;
 constexpr std::size_t table_list_bytes_max = 1000;
+constexpr int replaced_reads_reported = 3;
 
 // Debezium's metrics have these labels.
 class debezium_metrics {
@@ -187,6 +188,11 @@ void task_report::set_problem() {
             !progress->second.error.empty())
             add(progress->second.error);
         if (table.is_present && !table.uncut_problem.empty()) add(table.uncut_problem);
+        if (table.is_present && table.replaced_reads >= replaced_reads_reported)
+            add("table " + name.text() +
+                " is incomplete, because its read keeps restarting. Correct the statements that "
+                "the "
+                "log names, or the truncates of a temporary table of that name");
         if (!table.is_present || task_.settings.accepts_differences) continue;
         if (!table.lost_key_problem.empty()) add(table.lost_key_problem);
         if (!table.field_collision.empty()) add(table.field_collision);

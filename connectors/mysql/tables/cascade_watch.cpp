@@ -398,8 +398,7 @@ void cascade_watch::report_unknown_keys(const statement& parsed) {
 
 void cascade_watch::follow_cascade(table_state& table, std::string difference) {
     // A request may be paused or stopped before its truncate event.
-    const bool awaits_truncate =
-        !table.reads.empty() && table.reads.front().truncates && table.reads.front().is_required();
+    const bool awaits_truncate = table.awaits_required_read() && table.reads.front().truncates;
     // Then only the chunks that are not delivered yet may be outdated.
     if (!table.topic.has_records || awaits_truncate)
         table.unread_cascade = std::move(difference);

@@ -56,7 +56,7 @@ void table_book::add_reread(table_state& table) {
     const pending_read reread = {.kind = read_kind::repair, .truncates = true};
     auto& reads = table.reads;
     const bool has_key = table.definition && !table.definition->key.empty();
-    if (reads.empty() || !reads.front().is_required() || !has_key) return add_read(table, reread);
+    if (!table.awaits_required_read() || !has_key) return add_read(table, reread);
     if (reads.size() > 1 && reads[1].is_required()) return;
     reads.insert(reads.begin() + 1, reread);
     note_status(table);
@@ -78,7 +78,7 @@ void table_book::add_read(table_state& table, pending_read read) {
     if (is_runnable(read) && std::erase_if(reads, is_definition) > 0) ++table.epoch;
     if (read.is_required()) {
         // It replaces an unfinished one, whose rows may be outdated.
-        if (!reads.empty() && reads.front().is_required()) {
+        if (table.awaits_required_read()) {
             read.truncates |= reads.front().truncates;
             read.added_at = reads.front().added_at;
             if (reads.front().kind == read_kind::initial && !table.topic.has_records)

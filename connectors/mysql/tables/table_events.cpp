@@ -425,6 +425,7 @@ void table_events::remove(table_state& table, std::string_view cause) {
         note_route(table, {.schema = table.name.database, .table = table.name.table});
     note_left_topic(table);
     has_removed_tables_ = true;
+    table.replaced_reads = 0;
     for (const auto& each : std::exchange(table.reads, {})) {
         if (!cause.empty()) history_.end(table, each, "the table was dropped or renamed");
     }
@@ -460,7 +461,7 @@ void table_events::note_whole_read(table_state& table) {
 
 void table_events::read_again(table_state& table, row_effect effect, const std::string& reason) {
     const auto& settings = task_.settings;
-    const bool is_being_read = !table.reads.empty() && table.reads.front().is_required();
+    const bool is_being_read = table.awaits_required_read();
     // Without `exact`, the new rows replace those with the same message.key.columns.
     const bool is_keyless =
         table.definition && table.definition->key.empty() &&
@@ -482,6 +483,7 @@ void table_events::read_again(table_state& table, row_effect effect, const std::
 void table_events::reload(table_state& table, const std::string& reason) {
     const auto& options = task_.settings.events;
     note_skipped_rows(table);
+    if (table.awaits_required_read()) ++table.replaced_reads;
     if (options.format != cdc::event_format::flat && !options.skipped.contains('t'))
         truncate(table);
     else if (table.topic.has_records)

@@ -171,6 +171,7 @@ struct table_state {
     std::shared_ptr<const cdc::relation> relation = {};  // of `definition`; null after DDL
     std::vector<std::uint16_t> record_key = {};          // of that relation
     std::uint64_t epoch = 0;  // grows when a running read must begin again
+    int replaced_reads = 0;   // by reloads, since a required read has last ended
     // Describes a cascade that may have outdated the chunks which are read but not delivered.
     std::string unread_cascade = {};
     bool has_unread_difference = false;  // the running read may not correct it
@@ -198,6 +199,7 @@ struct table_state {
         ddl.may_be_unlogged = true;
         relation.reset();
     }
+    bool awaits_required_read() const { return !reads.empty() && reads.front().is_required(); }
     bool awaits_first_load() const {
         return !reads.empty() && reads.front().after.empty() &&
                (reads.front().kind == read_kind::initial || reads.front().added_at);
