@@ -144,6 +144,17 @@ std::string task_report::describe_topics(sdk::source_batch& into) {
         .dump();
 }
 
+std::string task_report::read_problem(const table_state& table) const {
+    if (table.reads.empty()) return {};
+    const auto progress = history_.tables.find(table.name);
+    if (progress != history_.tables.end() && !progress->second.error.empty())
+        return progress->second.error;
+    if (table.replaced_reads < replaced_reads_reported) return {};
+    return "table " + table.name.text() +
+           " is incomplete, because its read keeps restarting. Correct the statements that the log "
+           "names, or the truncates of a temporary table of that name";
+}
+
 void task_report::set_problem() {
     const auto& doubt = task_.stored.doubt;
     const std::tuple version(task_.tables.status_version(), history_.version,
@@ -183,16 +194,8 @@ void task_report::set_problem() {
         add(text);
     const bool is_exact = task_.settings.events.format == cdc::event_format::exact;
     for (const auto& [name, table] : task_.tables.all()) {
-        const auto progress = history_.tables.find(name);
-        if (!table.reads.empty() && progress != history_.tables.end() &&
-            !progress->second.error.empty())
-            add(progress->second.error);
+        if (const auto text = read_problem(table); !text.empty()) add(text);
         if (table.is_present && !table.uncut_problem.empty()) add(table.uncut_problem);
-        if (table.is_present && table.replaced_reads >= replaced_reads_reported)
-            add("table " + name.text() +
-                " is incomplete, because its read keeps restarting. Correct the statements that "
-                "the "
-                "log names, or the truncates of a temporary table of that name");
         if (!table.is_present || task_.settings.accepts_differences) continue;
         if (!table.lost_key_problem.empty()) add(table.lost_key_problem);
         if (!table.field_collision.empty()) add(table.field_collision);

@@ -29,6 +29,7 @@ class task_report {
   private:
     void update_topics();
     void note_truncates();
+    std::string read_problem(const table_state& table) const;
     void publish_rows(const table_state& table, std::uint64_t rows) const;
     void publish_reads() const;
 
