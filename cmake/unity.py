@@ -113,7 +113,8 @@ class Source:
                 not (self.hides(other) or other.hides(self) or self.redeclares(other)))
 
 
-def source_of(path: str, text: str) -> Source:
+def source_of(path: str) -> Source:
+    text = text_of(Path(path))
     private = {name: line if re.match(r"(using|namespace) .*;", line) else path
                for name, line, is_private in declarations(text)
                if is_private and line != COMMON_ALIAS}
@@ -136,10 +137,9 @@ def leaves_macro(text: str) -> bool:
 def groups_of(paths: list[str]) -> list[list[str]]:
     groups: list[list[Source]] = []
     for path in paths:
-        text = text_of(Path(path))
-        if leaves_macro(text):
+        if leaves_macro(text_of(Path(path))):
             continue
-        source = source_of(path, text)
+        source = source_of(path)
         for group in groups:
             has_room = sum(each.size for each in group) + source.size <= SIZE_MAX
             if has_room and all(source.fits(each) for each in group):
