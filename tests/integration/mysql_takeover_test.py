@@ -323,6 +323,18 @@ def a_takeover_ignores_the_id_of_an_earlier_transaction(shop):
 
 
 @scenario
+@mysql_only
+def a_takeover_ignores_an_id_among_the_offsets_gtids(shop):
+    shop.source("create table t(id int primary key)")
+    uuid, gtids, server_id = shop.source("select @@server_uuid, @@gtid_executed, @@server_id")[0]
+    stale = {"transaction_id": f"{uuid}:1", "gtids": gtids, "server_id": server_id}
+    take_over_within(shop, "insert into t values (1), (2)", 0,
+                     {"provide.transaction.metadata": True}, stale)
+    shop.settle()
+    assert [each["source"]["gtid"] for each in shop.events("t")] == [None]
+
+
+@scenario
 @only_on("mariadb")
 def a_takeover_accepts_an_offset_that_stays_at_ddl(shop):
     shop.source(ITEMS)

@@ -59,6 +59,13 @@ bool is_foreign(std::uint64_t origin, const server_facts& server) {
     return origin != 0 && origin != server.server_id && !may_replicate;
 }
 
+// Without transaction metadata, Debezium keeps the id of some earlier transaction.
+std::string_view open_transaction_id(const tree& offset, const gtid_set& delivered) {
+    const auto id = offset["transaction_id"].string();
+    const auto parsed = gtid_set::parse(id);
+    return parsed && !delivered.contains(*parsed) ? id : "";
+}
+
 sdk::outcome move_position(const sdk::host& host, const source_settings& settings,
                            const tree& offset, position& stored) {
     const bool is_complete =
@@ -99,10 +106,8 @@ sdk::outcome move_position(const sdk::host& host, const source_settings& setting
     stored.replaces_rows = false;  // No snapshot follows that would bring the rows back.
     if (count_of(offset["event"]) > 0 || count_of(offset["row"]) > 0)
         stored.takeover = {count_of(offset["event"]), count_of(offset["row"])};
-    // Without transaction metadata, Debezium keeps the id of some earlier transaction.
-    if (const auto id = offset["transaction_id"].string();
-        stored.takeover && settings.events.transaction_metadata && gtid_set::parse(id))
-        stored.takeover->id = id;
+    if (stored.takeover && settings.events.transaction_metadata)
+        stored.takeover->id = open_transaction_id(offset, *gtids);
     // Debezium's set is not always whole, but its file and offset are exact on the same server.
     const bool has_file = facts->has_file(stored.reached->file);
     const bool is_same_server =
