@@ -3,6 +3,8 @@ Method: mix whole rows with partial rows and logged statements, and compare the 
 from mysql_pipeline import FAMILY, GATE, ITEMS, main, numbers, only_on
 from sync_pair import scenario
 
+FILTERED = {"snapshot.filter": {"shop.items": "n > 100"}}  # matches no row of ITEMS
+
 
 @scenario
 def a_resnapshot_removes_the_whole_rows_of_its_transaction(shop):
@@ -20,8 +22,11 @@ def a_logged_statement_is_a_gap_at_xa_prepare(shop):
     shop.source(ITEMS + "create table plain(id int primary key) engine = myisam")
     shop.start_copy("items", "plain")
     shop.source("""set binlog_format = statement; xa start 'x'; insert into items(id) values (4);
-        insert into plain values (1); xa end 'x'; xa prepare 'x'; xa rollback 'x'""")
-    shop.stops("was logged as a statement", "on_gap")
+        insert into plain values (1); xa end 'x'; xa prepare 'x'""")
+    try:
+        shop.stops("was logged as a statement", "on_gap")
+    finally:
+        shop.source("xa rollback 'x'")
     shop.weir.stop()
     shop.capture = {"on_gap": "resnapshot"}
     shop.run()
@@ -83,6 +88,32 @@ def a_truncate_before_a_repair_repeats_no_row_without_a_key(shop):
     shop.until(lambda: len(shop.events("log", "r")) == 2, "the repair")
     shop.settle()
     assert [each["op"] for each in shop.events("log")] == ["r", "t", "r"]
+
+
+@scenario
+def a_filtered_resnapshot_of_an_empty_topic_is_a_problem(shop):
+    shop.source(ITEMS)
+    shop.capture = {"on_gap": "resnapshot", **FILTERED}
+    shop.run()
+    shop.settle()
+    assert not shop.source_problems()
+    shop.source("""set binlog_format = statement; insert into items values (4, 40, 'd');
+        set binlog_format = row""")
+    shop.reports("shop.items", "snapshot.filter may skip rows")
+
+
+@scenario
+def a_filtered_read_after_an_unknown_xa_is_a_problem(shop):
+    shop.source(ITEMS + "xa start 'x'; insert into items(id) values (4); xa end 'x';"
+                "xa prepare 'x'")
+    try:
+        shop.capture = dict(FILTERED)
+        shop.run()
+        shop.settle()
+        assert not shop.source_problems()
+    finally:
+        shop.source("xa commit 'x'")
+    shop.reports("shop.items", "snapshot.filter may skip rows")
 
 
 main()

@@ -183,7 +183,7 @@ void backfill::start(table_state& table) {
         if (read.is_required())
             task.host.info("table " + table.name.text() +
                            " may have changed by a cascade: Weir reads its rows again");
-        read = {read_kind::repair};
+        read = {.kind = read_kind::repair, .restarts = read.restarts};
         with_.events.note_skipped_rows(table);
         with_.events.truncate(table);
         with_.history.tables[table.name].reread_us = task.now_us;
@@ -434,10 +434,7 @@ void backfill::end_read() {
     if (auto& reread_us = with_.history.tables[table.name].reread_us;
         reread_us != 0 && table.reads.front().is_required())
         reread_us = with_.task.now_us;
-    if (table.reads.front().is_required()) {
-        table.masks.is_unread = false;
-        table.replaced_reads = 0;
-    }
+    if (table.reads.front().is_required()) table.masks.is_unread = false;
     with_.history.end(table, table.reads.front(), "");
     table.reads.erase(table.reads.begin());
     with_.task.tables.note_status(table);

@@ -186,9 +186,10 @@ result<> change_writer::begin(const transaction& committed) {
 void change_writer::repair_all() {
     for (auto& [name, table] : with_.task.tables.all()) {
         if (table.is_present)
-            with_.events.repair(table, row_effect::replaces_rows,
-                                "may have changed by an XA transaction that was prepared before "
-                                "the source began, or before a gap");
+            with_.events.repair_lost_changes(
+                table,
+                "may have changed by an XA transaction that was prepared before "
+                "the source began, or before a gap");
     }
 }
 
@@ -197,9 +198,10 @@ void change_writer::repair_damaged() {
     for (const auto& name : with_.stream.committed()->doubts.damaged) {
         follow_unknown_change(name);
         if (auto* table = with_.task.tables.find(name))
-            with_.events.repair(*table, row_effect::replaces_rows,
-                                "may differ from the binlog, as after a statement that has failed "
-                                "under LOCK TABLES");
+            with_.events.repair_lost_changes(
+                *table,
+                "may differ from the binlog, as after a statement that has failed "
+                "under LOCK TABLES");
     }
 }
 
@@ -284,10 +286,8 @@ void change_writer::write_truncate(table_state& table) {
     with_.events.check_truncate_order(table);
     if (table.topic.has_records && !with_.events.check_truncate(table)) return;
     // Without a key, the read would repeat the rows that the stream delivers before it.
-    if (table.awaits_required_read() && table.definition && table.definition->key.empty()) {
-        table.topic.was_truncated |= table.topic.has_records;
-        table.topic.has_records = table.topic.has_changes = false;
-    }
+    if (table.awaits_required_read() && table.definition && table.definition->key.empty())
+        table.topic.note_truncate();
     with_.events.end_difference(table);
 }
 

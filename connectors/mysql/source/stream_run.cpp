@@ -200,8 +200,8 @@ void stream_run::repair_stale_tables() {
     if (stream_.place() < task_.facts.end.place()) return;
     for (const auto& name : std::exchange(task_.stored.stale_tables, {})) {
         if (auto* table = task_.tables.find(name); table != nullptr)
-            events_.repair(*table, row_effect::replaces_rows,
-                           "may have changed without events at a restart, crash or failover");
+            events_.repair_lost_changes(
+                *table, "may have changed without events at a restart, crash or failover");
     }
 }
 

@@ -13,7 +13,7 @@ using tree = base::json::value;
 
 constexpr std::size_t problems_shown_max = 3;
 constexpr std::size_t table_list_bytes_max = 1000;
-constexpr int replaced_reads_reported = 3;
+constexpr int restarts_reported = 3;
 
 // Debezium's metrics have these labels.
 class debezium_metrics {
@@ -149,7 +149,7 @@ std::string task_report::read_problem(const table_state& table) const {
     const auto progress = history_.tables.find(table.name);
     if (progress != history_.tables.end() && !progress->second.error.empty())
         return progress->second.error;
-    if (table.replaced_reads < replaced_reads_reported) return {};
+    if (table.reads.front().restarts < restarts_reported) return {};
     return "table " + table.name.text() +
            " is incomplete, because its read keeps restarting. Correct the statements that the log "
            "names, or the truncates of a temporary table of that name";
@@ -204,7 +204,7 @@ void task_report::set_problem() {
         if (table.topic.has_skipped_rows)
             add("table " + name.text() +
                 " had to be read again, but snapshot.filter may skip rows "
-                "that its topic had. Remove the filter, or set on_difference = \"accept\"");
+                "that belong in its topic. Remove the filter, or set on_difference = \"accept\"");
         if (table.topic.difference.empty()) continue;
         add("table " + name.text() + " " + table.topic.difference);
         if (differing.size() < table_list_bytes_max) differing += " " + name.text();

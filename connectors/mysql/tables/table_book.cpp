@@ -81,6 +81,7 @@ void table_book::add_read(table_state& table, pending_read read) {
         if (table.awaits_required_read()) {
             read.truncates |= reads.front().truncates;
             read.added_at = reads.front().added_at;
+            read.restarts += reads.front().restarts;
             if (reads.front().kind == read_kind::initial && !table.topic.has_records)
                 read.kind = read_kind::initial;
             reads.erase(reads.begin());

@@ -327,8 +327,7 @@ void table_events::truncate(table_state& table) {
     }
     table.topic.skipped = 0;
     table.topic.lacks_key_changes = false;
-    table.topic.was_truncated |= table.topic.has_records;
-    table.topic.has_records = table.topic.has_changes = false;
+    table.topic.note_truncate();
     end_difference(table);
 }
 
@@ -425,7 +424,6 @@ void table_events::remove(table_state& table, std::string_view cause) {
         note_route(table, {.schema = table.name.database, .table = table.name.table});
     note_left_topic(table);
     has_removed_tables_ = true;
-    table.replaced_reads = 0;
     for (const auto& each : std::exchange(table.reads, {})) {
         if (!cause.empty()) history_.end(table, each, "the table was dropped or renamed");
     }
@@ -435,6 +433,12 @@ void table_events::remove(table_state& table, std::string_view cause) {
 void table_events::repair(table_state& table, row_effect effect, const std::string& reason) {
     note_skipped_rows(table);
     read_again(table, effect, reason);
+}
+
+// Even an empty topic may lack inserts, which the stream would have delivered despite the filter.
+void table_events::repair_lost_changes(table_state& table, const std::string& reason) {
+    note_filtered_repair(table);
+    read_again(table, row_effect::replaces_rows, reason);
 }
 
 // The delete of one duplicate has also removed the other from the copies.
@@ -448,7 +452,11 @@ void table_events::follow_key_problem(table_state& table) {
 
 // The stream ignores the filter, and a row that an earlier read has matched may match no more.
 void table_events::note_skipped_rows(table_state& table) {
-    if (!table.topic.has_records || task_.settings.snapshot.filter_of(table.name).empty()) return;
+    if (table.topic.has_records) note_filtered_repair(table);
+}
+
+void table_events::note_filtered_repair(table_state& table) {
+    if (task_.settings.snapshot.filter_of(table.name).empty()) return;
     table.topic.has_skipped_rows = true;
     task_.tables.note_status(table);
 }
@@ -482,8 +490,7 @@ void table_events::read_again(table_state& table, row_effect effect, const std::
 
 void table_events::reload(table_state& table, const std::string& reason) {
     const auto& options = task_.settings.events;
-    note_skipped_rows(table);
-    if (table.awaits_required_read()) ++table.replaced_reads;
+    note_filtered_repair(table);
     if (options.format != cdc::event_format::flat && !options.skipped.contains('t'))
         truncate(table);
     else if (table.topic.has_records)
@@ -491,7 +498,8 @@ void table_events::reload(table_state& table, const std::string& reason) {
     // The lost changes may include DDL.
     table.note_unknown_change();
     table.relation.reset();
-    task_.tables.add_read(table, {read_kind::repair});
+    task_.tables.add_read(
+        table, {.kind = read_kind::repair, .restarts = table.awaits_required_read() ? 1 : 0});
 }
 
 void table_events::note_activity(table_state& table, const cdc::table_activity& activity) {

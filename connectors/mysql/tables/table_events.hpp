@@ -56,7 +56,9 @@ class table_events {
     void remove(table_state& table, std::string_view cause);
     // The rows have changed without events. `reason` continues "table NAME ".
     void repair(table_state& table, row_effect effect, const std::string& reason);
-    // Reads the table again after lost changes, whatever snapshot.mode says.
+    // The same if the table may have had inserts, updates or deletes that the source has not seen.
+    void repair_lost_changes(table_state& table, const std::string& reason);
+    // Reads the table again after a gap, whatever snapshot.mode says.
     void reload(table_state& table, const std::string& reason);
     // Repairs the table if its records were written under other options.
     void follow_options(table_state& table);
@@ -87,6 +89,7 @@ class table_events {
     void end_difference(table_state& table);
 
   private:
+    void note_filtered_repair(table_state& table);
     void read_again(table_state& table, row_effect effect, const std::string& reason);
     // Stores where its records go, and through which steps. Returns whether the destination may
     // lack deletes: it is a former one, or a step that may have dropped them is gone.

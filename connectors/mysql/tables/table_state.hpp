@@ -29,6 +29,7 @@ struct pending_read {
     std::optional<binlog_point> added_at = {};
     bool was_paused = false;      // after some rows, which its readers may have lost meanwhile
     bool has_hidden_key = false;  // `after` must not be stored, even if the table gets another key
+    int restarts = 0;             // by gaps; not stored
 
     // Whether `weir snapshot` and the console show it.
     bool is_listed() const { return kind != read_kind::definition && kind != read_kind::initial; }
@@ -103,7 +104,7 @@ struct topic_state {
     std::uint32_t skipped = 0;                   // the cdc::operation_bit of each that it lacks
     bool lacks_key_changes = false;  // among the skipped updates, so copies keep the former keys
     std::string filter_digest = {};  // of the snapshot.filter of the last read
-    bool has_skipped_rows = false;   // a repair may have left out rows that it had
+    bool has_skipped_rows = false;   // a repair may have left out rows that belong in it
     // The source has seen a primary or unique key on this table, or on an earlier one of its name.
     bool had_key = false;
     // After a takeover, a statement seemed to keep the key because the catalog had a primary one.
@@ -119,6 +120,10 @@ struct topic_state {
     }
     // Also counts the records before a truncate event.
     bool has_any_records() const { return has_records || was_truncated; }
+    void note_truncate() {
+        was_truncated |= has_records;
+        has_records = has_changes = false;
+    }
 };
 
 // The table that an online schema change prepares as a replacement.
@@ -171,7 +176,6 @@ struct table_state {
     std::shared_ptr<const cdc::relation> relation = {};  // of `definition`; null after DDL
     std::vector<std::uint16_t> record_key = {};          // of that relation
     std::uint64_t epoch = 0;  // grows when a running read must begin again
-    int replaced_reads = 0;   // by reloads, since a required read has last ended
     // Describes a cascade that may have outdated the chunks which are read but not delivered.
     std::string unread_cascade = {};
     bool has_unread_difference = false;  // the running read may not correct it
