@@ -653,4 +653,11 @@ def check_names_options_that_would_have_no_effect(shop):
         assert words in found, (words, found)
 
 
+@scenario
+def debeziums_chunk_size_is_accepted_alone(shop):
+    shop.source(ITEMS)
+    shop.capture = {"incremental.snapshot.chunk.size": 1024}
+    shop.start_copy("items")
+
+
 main()

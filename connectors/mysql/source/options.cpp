@@ -168,7 +168,9 @@ class settings_reader : cdc::option_reader {
              {"initial_only", initial_only},
              {"when_needed", when_needed}}};
         to.mode = cdc::word_of(from_.text("snapshot.mode"), modes, initial);
-        both("snapshot.chunk_rows", "incremental.snapshot.chunk.size", false);
+        constexpr std::int64_t chunk_rows_default = 100'000;
+        both("snapshot.chunk_rows", "incremental.snapshot.chunk.size",
+             from_.integer("snapshot.chunk_rows") == chunk_rows_default);
         const bool has_theirs = from_.has("incremental.snapshot.chunk.size");
         to.chunk_rows = static_cast<std::uint64_t>(
             from_.integer(has_theirs ? "incremental.snapshot.chunk.size" : "snapshot.chunk_rows"));
