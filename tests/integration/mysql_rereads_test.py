@@ -116,4 +116,18 @@ def a_filtered_read_after_an_unknown_xa_is_a_problem(shop):
     shop.reports("shop.items", "snapshot.filter may skip rows")
 
 
+@scenario
+@only_on("mariadb")
+def a_resnapshot_reads_a_table_that_its_transaction_replaces(shop):
+    shop.use_own_server()
+    shop.source(ITEMS + "create table other like items; insert into other values (7, 7, 'x')")
+    shop.capture = {"on_gap": "resnapshot"}
+    shop.start_copy("items")
+    shop.settle()
+    shop.source("""set global binlog_row_metadata = minimal;
+        create or replace table items(primary key(id)) as select * from other;
+        set global binlog_row_metadata = full""")
+    shop.equal("items")
+
+
 main()

@@ -347,6 +347,11 @@ result<> assembler::add_table_map(std::string_view bytes, const event& next) {
     if (current_.facts.first_map_s == 0) current_.facts.first_map_s = next.time;
     auto found = ask_.find_table(next.body.substr(table_map_prefix));
     if (!found) return pass(found);
+    if (!current_.facts.ddl.empty() && !(*found)->obstacle_after_ddl.empty()) {
+        auto outdated = **found;
+        outdated.obstacle = outdated.obstacle_after_ddl;
+        *found = std::make_shared<const table_interest>(std::move(outdated));
+    }
     const bool is_kept = (*found)->is_wanted && (*found)->obstacle.empty();
     maps_.add(byte_reader(next.body).little(table_id_size), std::move(*found));
     return is_kept ? keep(bytes) : result<>();

@@ -16,6 +16,8 @@ struct table_interest {
     bool is_wanted = false;  // its events are kept
     bool is_captured = false;
     std::string obstacle = {};  // why its rows cannot be read, as missing_rows::reason
+    // Replaces it if the transaction has DDL, which outdates the stored definition.
+    std::string obstacle_after_ddl = {};
 };
 
 // The wanted tables for which a transaction may lack rows, or have rows that were undone.

@@ -12,6 +12,13 @@ namespace {
 
 constexpr std::size_t bound_tables_max = 50'000;
 
+constexpr auto lacks_names =
+    "its table map has no column names, because binlog_row_metadata was not FULL";
+
+std::string obstacle_of(const std::string& cause) {
+    return "cannot be read: " + cause;
+}
+
 // MariaDB logs a sequence like a table.
 bool has_sequence_columns(const table_map& map) {
     return map.columns.size() == 8 && map.columns.front().name == "next_not_cached_value";
@@ -80,7 +87,7 @@ result<std::shared_ptr<bound_table>> table_binder::bind(std::string_view body) {
     out->is_wanted = out->is_captured || out->is_signal_table || out->is_parent;
     if (const auto read = out->is_wanted ? read_layout(body, *out) : result<>(); !read) {
         if (read.error().kind == error_kind::temporary) return pass(read);
-        if (out->is_captured) out->obstacle = "cannot be read: " + read.error().text;
+        if (out->is_captured) out->obstacle = obstacle_of(read.error().text);
         // A definition may arrive later.
         return out;
     }
@@ -109,8 +116,8 @@ result<> table_binder::read_layout(std::string_view body, bound_table& into) {
     }
     const bool knows_columns =
         is_known_table && !known->ddl.is_altered && !may_lack_characters(*known->definition);
-    if (!map->has_names && !knows_columns)
-        return fail("its table map has no column names, because binlog_row_metadata was not FULL");
+    if (!map->has_names && !knows_columns) return fail(lacks_names);
+    if (!map->has_names && into.is_captured) into.obstacle_after_ddl = obstacle_of(lacks_names);
     auto definition =
         !map->has_names ? *known->definition : definition_of(*map, [&](std::uint32_t collation) {
             return task_.charsets.by_collation(*task_.server, collation);
