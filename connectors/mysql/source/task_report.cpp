@@ -168,8 +168,9 @@ void task_report::set_problem() {
     std::string differing;
     bool needs_reset = false;
     const auto add = [&](const std::string& text) {
-        if (++count <= problems_shown_max)
-            problem_.append(problem_.empty() ? "" : "; ").append(text);
+        if (++count > problems_shown_max) return;
+        if (!problem_.empty()) problem_ += problem_.ends_with(';') ? " " : "; ";
+        problem_ += text;
     };
     if (!doubt.empty())
         add(doubt + (task_.settings.accepts_differences
