@@ -1,6 +1,6 @@
-"""Goal: a read on MariaDB misses no commit that the server logs before it is visible, and no DDL
-comes between its marks and its rows. Method: hold a commit while the binlog rotates, write without
-a pause, or hold a query, and compare the copy."""
+"""Goal: a read misses no commit that the server logs before it is visible, and no DDL comes
+between its marks and its rows. Method: hold a commit while the binlog rotates, write without a
+pause, or hold a query, and compare the copy."""
 import threading
 from concurrent.futures import ThreadPoolExecutor
 
@@ -100,6 +100,59 @@ def the_source_does_not_use_the_query_cache(shop):
     shop.run()
     shop.await_events("log", 1)
     assert server.sql("show global status like 'Qcache_inserts'")[0][1] == "0"
+
+
+def awaits_a_concurrent_insert(shop, table):
+    shop.source(f"create table log{table}; insert into log values (1)")
+    with shop.source.connect() as writer:
+        execute(writer, "lock tables log write concurrent; insert into log values (2)")
+        shop.more = shop.sink("copy", EVOLVING)
+        shop.run()
+        shop.reports("shop.log", "not visible yet", "LOCK TABLES")
+    shop.equal("log")
+
+
+@scenario
+@only_on("mariadb")
+def a_read_awaits_a_concurrent_insert_into_myisam(shop):
+    awaits_a_concurrent_insert(shop, "(id int primary key) engine = myisam")
+
+
+@scenario
+@only_on("mariadb")
+def a_read_awaits_a_concurrent_insert_into_aria(shop):
+    awaits_a_concurrent_insert(shop, "(id int) engine = aria")
+
+
+@scenario
+@only_on("8.4")
+def a_read_awaits_a_myisam_insert_that_waits_for_a_replica(shop):
+    server = shop.use_own_server()
+    shop.source("""install plugin rpl_semi_sync_source soname 'semisync_source.so';
+        create table log(id int primary key) engine = myisam; insert into log values (1);
+        set global rpl_semi_sync_source_wait_point = after_commit,
+        global rpl_semi_sync_source_timeout = 600000, global rpl_semi_sync_source_enabled = 1""")
+    with ThreadPoolExecutor() as pool:
+        insert = pool.submit(server.sql, "insert into shop.log values (2)")
+        try:
+            wait_for(lambda: server.sql("show status like '%source_wait_sessions'")[0][1] == "1",
+                     SECONDS, "the insert waits for a replica")
+            shop.more = shop.sink("copy", EVOLVING)
+            shop.run()
+            shop.reports("shop.log", "not visible yet")
+        finally:
+            server.sql("set global rpl_semi_sync_source_enabled = 0")
+        insert.result()
+    shop.equal("log")
+
+
+@scenario
+def with_a_grant_a_read_does_not_wait_for_readers(shop):
+    shop.use_own_server().sql("grant lock tables on *.* to weir")
+    shop.source("create table log(id int) engine = myisam; insert into log values (1)")
+    with shop.source.connect() as reader:
+        execute(reader, "lock tables log read")
+        shop.start_copy("log")
 
 
 main()

@@ -15,6 +15,12 @@ inline bool is_reliable_until_crash(std::string_view engine) {
     return engine == "myisam" || engine == "aria";
 }
 
+// A query does not wait for an insert into such a table, and sees its rows only once the writer has
+// unlocked the table. That is after the insert is logged.
+inline bool has_concurrent_inserts(std::string_view engine) {
+    return engine == "myisam" || engine == "aria";
+}
+
 // After a crash, such a table can have changes that the binlog lacks, or lack logged ones.
 inline bool is_crash_prone_engine(std::string_view engine) {
     return is_reliable_until_crash(engine) || engine == "archive";

@@ -259,6 +259,13 @@ result<std::optional<constrained_columns>> read_constraints(session& server,
     return read_constrained_columns(token_reader(*text, 0, name.database));
 }
 
+result<bool> is_in_use(session& server, const table_name& name) {
+    const auto rows =
+        server.query("SHOW OPEN TABLES FROM " + quoted_name(name.database) + " WHERE In_use > 0");
+    if (!rows) return pass(rows);
+    return std::ranges::any_of(*rows, [&](const auto& row) { return row[1] == name.table; });
+}
+
 result<bool> writes_other_tables(session& server, const table_name& name) {
     const auto rows = server.query("SELECT 1 FROM information_schema.TABLES" + about_table(name) +
                                    " AND TABLE_TYPE = 'VIEW' UNION ALL SELECT 1 FROM "

@@ -48,6 +48,9 @@ result<std::optional<constrained_columns>> read_constraints(session& server,
 
 result<bool> has_primary_key(session& server, const table_name& name);
 
+// Whether any statement or LOCK TABLES uses the table at this moment.
+result<bool> is_in_use(session& server, const table_name& name);
+
 // Whether it is a view, or has a trigger that the user can see.
 result<bool> writes_other_tables(session& server, const table_name& name);
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "connectors/mysql/model/engine.hpp"
 #include "connectors/mysql/server/server_facts.hpp"
 
 namespace weir::connectors::mysql {
@@ -9,6 +10,7 @@ namespace {
 
 constexpr std::size_t chunk_bytes_max = 4 << 20;
 constexpr std::size_t chunks_ahead = 2;
+constexpr int pauses_max = 500;  // of 10 ms, while the reader waits for other sessions
 // The size of the rows is not known before the first chunk.
 constexpr std::uint64_t first_chunk_rows = 1000;
 
@@ -182,18 +184,41 @@ result<low_mark> chunk_reader::try_view(const table_name& table, bool wants_view
     return low_mark{.place = *place};
 }
 
+bool chunk_reader::pause() {
+    std::unique_lock lock(mutex_);
+    return !changed_.wait_for(lock, std::chrono::milliseconds(10), [&] { return is_cancelled_; });
+}
+
 // The stream may be ahead of what other sessions see, for example during a semisynchronous commit.
 result<low_mark> chunk_reader::open_view(const read_job& job, bool wants_view_place) {
-    constexpr int tries_max = 500;
-    for (int tries = 0; tries < tries_max; ++tries) {
+    for (int pauses = 0; pauses < pauses_max; ++pauses) {
         auto low = try_view(job.table, wants_view_place);
         if (!low || low->contains(job.floor)) return low;
-        std::unique_lock lock(mutex_);
-        if (changed_.wait_for(lock, std::chrono::milliseconds(10), [&] { return is_cancelled_; }))
-            break;
+        if (!pause()) break;
     }
     return fail("a transaction of the binlog is not visible yet; it may wait for a replica",
                 error_kind::temporary);
+}
+
+// Afterwards, all inserts that were logged before the call are visible.
+result<> chunk_reader::await_inserts(const table_name& table) {
+    if (!has_concurrent_inserts(engine_)) return {};
+    for (int pauses = 0; pauses < pauses_max; ++pauses) {
+        const auto is_used = is_in_use(*server_, table);
+        if (!is_used) return pass(is_used);
+        if (!*is_used) return {};
+        if (!pause()) return fail("the read was cancelled", error_kind::temporary);
+        if (pauses != pauses_max / 10) continue;
+        // A lock waits only for writers, but it needs a grant.
+        const auto locker = second_session();
+        if (!locker) return pass(locker);
+        if ((*locker)->execute("LOCK TABLES " + quoted_name(table) + " READ"))
+            return (*locker)->execute("UNLOCK TABLES");
+    }
+    return fail(
+        "other sessions keep using it, so it may have a logged insert that is not visible yet. "
+        "Grant LOCK TABLES, so that the source waits only for writers",
+        error_kind::temporary);
 }
 
 // No DDL may come between the view and the rows, because the stream would not have it before them.
@@ -235,6 +260,8 @@ bool chunk_reader::add_row(const row_query& query, std::span<const std::string_v
 
 result<> chunk_reader::read_keyed(const read_job& job, const row_query& query) {
     const auto definition = std::make_shared<const table_definition>(query.definition());
+    // The stream delivers the inserts that follow the floor.
+    if (auto done = await_inserts(job.table); !done) return done;
     auto after = job.after;
     for (auto limit = std::min(first_chunk_rows, settings_.chunk_rows);;) {
         auto low = open_view(job, false);
@@ -275,7 +302,8 @@ result<> chunk_reader::read_keyless(const read_job& job, const row_query& query)
     const auto definition = std::make_shared<const table_definition>(query.definition());
     auto low = is_innodb ? open_locked_view(job) : open_view(job, true);
     if (!low) return pass(low);
-    // The changes of other engines are visible before they are logged.
+    if (auto done = await_inserts(job.table); !done) return done;
+    // Now all logged changes of other engines are visible.
     if (!is_innodb && low->view_place) low->place = *low->view_place;
     auto high = read_binlog_end(*server_);
     if (high && low->view_place) high = std::min(*high, *low->view_place);

@@ -73,6 +73,9 @@ class chunk_reader {
     bool add_row(const row_query& query, std::span<const std::string_view> row, chunk& into) const;
     result<> read_keyed(const read_job& job, const row_query& query);
     result<> read_keyless(const read_job& job, const row_query& query);
+    // Returns false if the job is cancelled.
+    bool pause();
+    result<> await_inserts(const table_name& table);
     result<low_mark> open_view(const read_job& job, bool wants_view_place);
     result<low_mark> open_locked_view(const read_job& job);
     result<low_mark> try_view(const table_name& table, bool wants_view_place);
