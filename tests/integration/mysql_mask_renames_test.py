@@ -147,4 +147,77 @@ def a_later_mask_finds_a_rename_through_an_uncaptured_name(shop):
     shop.reports("under a former name")
 
 
+def include(shop, *columns):
+    shop.source("""create table people(id int primary key, a text, ssn text);
+        create table items like people; insert into people values (1, 'shown', 'private-1')""")
+    shop.capture = {"columns.include": [
+        "shop.marks.id", "shop.items.*", *(f"shop.people.{each}" for each in columns)]}
+    shop.run()
+    shop.await_events("people", 2)
+
+
+def row_after(shop, statements, table):
+    """The new row of an insert into the table after the statements and a restart."""
+    shop.source(statements)
+    shop.settle()
+    shop.restart()
+    shop.source(f"insert into {table} select id + 1, 'x', 'private-2' from {table} limit 1")
+    shop.settle()
+    assert "private" not in str(shop.events(table))
+    return shop.events(table, "c")[-1]["after"]
+
+
+@scenario
+def an_inclusion_follows_a_renamed_table_and_column(shop):
+    include(shop, "id", "a")
+    assert row_after(shop, """alter table people rename column a to b; rename table people to p;
+        create table _p_gho like p; alter table _p_gho rename column b to c;
+        insert into _p_gho select * from p; rename table p to _p_del, _p_gho to p;
+        drop table _p_del""", "p") == {"id": 2, "c": "x"}
+
+
+@scenario
+def an_inclusion_ends_with_its_column(shop):
+    include(shop, "id", "a")
+    assert row_after(shop, """alter table people rename column a to b;
+        alter table people drop b, add other text after id;
+        alter table people rename column ssn to b""", "people") == {"id": 2}
+
+
+@scenario
+def an_inclusion_ends_with_its_table(shop):
+    include(shop, "id")
+    assert row_after(shop, """create table backup like items; drop table backup;
+        rename table people to backup""", "backup") == {"id": 2}
+
+
+@scenario
+def an_inclusion_stays_with_its_table_in_a_swap(shop):
+    include(shop, "id")
+    assert row_after(shop, """rename table items to next;
+        rename table next to former, people to next""", "next") == {"id": 2}
+
+
+@scenario
+def a_column_generated_from_a_hidden_one_is_a_problem(shop):
+    shop.source("""create table people(id int primary key, `E``mail` varchar(40), n int,
+        low varchar(40) as (lower(`e``mail`)), label varchar(40) as (concat('`E``mail`', n)),
+        masked varchar(40) as (upper(`e``mail`)) stored)""")
+    shop.capture = {"columns.mask": ["shop.people.e?mail", "shop.people.masked"]}
+    found = shop.check(shop.text(), "--connect")[1]
+    assert found.count("is generated from") == 1 and "shop.people.low is generated" in found, found
+    shop.run()
+    shop.reports("shop.people.low is generated from the hidden column E`mail")
+    shop.weir.stop()
+    shop.capture["on_difference"] = "accept"
+    shop.run()
+    shop.settle()
+    shop.weir.stop()
+    del shop.capture["on_difference"]
+    shop.run()
+    shop.source("alter table people add head varchar(40) as (left(masked, 9))")
+    shop.reports("shop.people.head is generated from the hidden column masked")
+    assert "people.low" not in shop.source_problems()
+
+
 main()

@@ -65,6 +65,7 @@ std::string fingerprint(const relation& of, const type_map& types) {
         out += '\0' + each.native_type + '\0' + each.native_labels;
         for (const auto& alias : each.aliases)
             out += '\0' + alias.text();
+        out.append(each.hiding_aliases, '\0');
         add_type(each.type, types, 0, out);
     }
     return out;

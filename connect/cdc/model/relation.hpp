@@ -37,6 +37,7 @@ struct column {
     std::int16_t number = 0;                  // attnum, which survives renames; 0: not known
     // Further names by which column rules match it: former ones, and those in parent tables.
     std::vector<column_name> aliases = {};
+    std::size_t hiding_aliases = 0;  // so many of the last aliases count only for rules that hide
     // Set if `type` only describes the text of the values, and the dialect chooses the codec.
     std::string native_type = {};
     std::string native_labels = {};  // of such an enumeration, with commas between

@@ -5,6 +5,7 @@
 #include "connect/cdc/events/record_key.hpp"
 #include "connect/cdc/requests/condition.hpp"
 #include "connect/data/reload_headers.hpp"
+#include "connectors/mysql/tables/derived_columns.hpp"
 #include "connectors/mysql/tables/hidden_columns.hpp"
 
 namespace weir::connectors::mysql {
@@ -322,6 +323,7 @@ bool backfill::begin_chunk() {
         table.constraints = chunk_->constraints;
         task.tables.note_change(table);
     }
+    report_derived_columns(task, table, chunk_->generated);
     auto& read = table.reads.front();
     // The table has lost its key since the read began, so the reader has started over.
     if (definition.key.empty() && !std::exchange(read.after, {}).empty())

@@ -92,6 +92,7 @@ std::unique_ptr<chunk> chunk_reader::take(std::chrono::milliseconds timeout) {
 result<> chunk_reader::give(std::unique_ptr<chunk> next) {
     next->engine = engine_;
     next->constraints = constraints_;
+    next->generated = generated_;
     {
         std::unique_lock lock(mutex_);
         changed_.wait(lock, [&] { return ready_.size() < chunks_ahead || is_cancelled_; });
@@ -141,6 +142,11 @@ result<> chunk_reader::run(const read_job& job) {
     if (!constraints) return pass(constraints);
     constraints_ = std::move(*constraints);
     engine_ = table->engine;
+    if (!settings_.events.columns.hiding().empty()) {
+        auto generated = list_generated_columns(*server_, job.table);
+        if (!generated) return pass(generated);
+        generated_ = std::move(*generated);
+    }
     if (!job.reads_rows || table->definition.columns.empty()) {
         auto only = std::make_unique<chunk>();
         only->is_view = table->is_view;

@@ -7,6 +7,7 @@
 #include <mutex>
 #include <thread>
 
+#include "connectors/mysql/server/catalog.hpp"
 #include "connectors/mysql/server/charset_catalog.hpp"
 #include "connectors/mysql/snapshot/mariadb_view.hpp"
 #include "connectors/mysql/snapshot/row_query.hpp"
@@ -37,6 +38,7 @@ struct chunk {
     bool is_view = false;     // see described_table
     std::string engine = {};  // likewise
     std::optional<constrained_columns> constraints = {};
+    std::vector<generated_column> generated = {};  // empty unless a rule hides a column
     bool ends_table = false;
     bool ends_snapshot = false;  // no later table of the snapshot has rows
     std::optional<error> failure = {};
@@ -88,6 +90,7 @@ class chunk_reader {
     visible_place visible_;
     std::string engine_;                              // of the job's table
     std::optional<constrained_columns> constraints_;  // likewise
+    std::vector<generated_column> generated_;         // likewise
     std::vector<std::uint16_t> chosen_key_;  // the record key, unless it is the table's own
     session_zone zone_ = session_zone::utc;  // of server_
     std::unique_ptr<session> second_;

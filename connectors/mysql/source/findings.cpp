@@ -16,6 +16,7 @@
 #include "connectors/mysql/source/filter_watch.hpp"
 #include "connectors/mysql/source/pattern_scope.hpp"
 #include "connectors/mysql/tables/cascade_watch.hpp"
+#include "connectors/mysql/tables/derived_columns.hpp"
 #include "connectors/mysql/tables/hidden_columns.hpp"
 #include "connectors/mysql/values/relation_of.hpp"
 
@@ -339,6 +340,19 @@ bool is_signal_table_hidden(session& server, const source_settings& settings) {
     return !probe && lacks_grant(probe.error());
 }
 
+result<> check_derived_columns(session& server, const source_settings& settings,
+                               const table_name& name, const table_definition& definition,
+                               std::vector<finding>& into) {
+    const auto& options = settings.events;
+    if (options.columns.hiding().empty()) return {};
+    const auto generated = list_generated_columns(server, name);
+    if (!generated) return pass(generated);
+    const auto relation = relation_of(name, definition, options.format);
+    for (auto& each : find_derived_columns(relation, *generated, options.columns))
+        into.push_back({severity::warning, std::move(each.warning), "tables"});
+    return {};
+}
+
 result<> check_columns(session& server, const source_settings& settings,
                        std::span<const catalog_table> captured, std::vector<finding>& into) {
     const auto account = read_account(server);
@@ -365,7 +379,10 @@ result<> check_columns(session& server, const source_settings& settings,
                             table.error().text + ". To exclude it, add \"!" + each.name.text() +
                                 "\" to tables",
                             "tables"});
-        if (table && !table->definition.columns.empty()) columns.add(each.name, *table);
+        if (!table || table->definition.columns.empty()) continue;
+        columns.add(each.name, *table);
+        auto checked = check_derived_columns(server, settings, each.name, table->definition, into);
+        if (!checked) return checked;
     }
     columns.finish();
     return {};

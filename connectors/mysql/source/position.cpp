@@ -251,6 +251,7 @@ void add_hidden_columns(const table_state& table, tree& into) {
     }
     into.set("hidden_columns", std::move(names));
     into.set("truncated_columns", std::move(truncated));
+    into.set("derived_columns", tree::array_of(table.rules.derived_columns));
 }
 
 void add_topic_flags(const topic_state& topic, tree& into) {
@@ -290,13 +291,29 @@ std::optional<constrained_columns> constraints_in(const tree& json) {
         {keyed.begin(), keyed.end()}, {checked.begin(), checked.end()}, json["computed"].is_true()};
 }
 
+former_column_names former_names_in(const tree& json) {
+    former_column_names out;
+    for (const auto& [name, former] : json.members())
+        out[name] = texts_of(former);
+    return out;
+}
+
+tree json_of(const former_column_names& columns) {
+    auto out = tree::object();
+    for (const auto& [name, former] : columns)
+        out.set(name, tree::array_of(former));
+    return out;
+}
+
 rule_marks rules_in(const tree& json) {
-    rule_marks out = {.table_aliases = names_in(json["table_aliases"]),
-                      .clear_columns = texts_of(json["clear_columns"])};
+    rule_marks out = {
+        .column_aliases = former_names_in(json["column_aliases"]),
+        .table_aliases = names_in(json["table_aliases"]),
+        .own_names = {names_in(json["own_table_names"]), former_names_in(json["own_column_names"])},
+        .clear_columns = texts_of(json["clear_columns"]),
+        .derived_columns = texts_of(json["derived_columns"])};
     for (const auto& name : texts_of(json["hidden_columns"]))
         out.hidden_columns[name] = number_of<std::uint32_t>(json["truncated_columns"][name]);
-    for (const auto& [name, aliases] : json["column_aliases"].members())
-        out.column_aliases[name] = texts_of(aliases);
     return out;
 }
 
@@ -509,11 +526,10 @@ std::string offset_of(const table_state& table) {
     for (const auto& [name, number] : table.numbers)
         numbers.set(name, number);
     out.set("numbers", std::move(numbers));
-    auto columns = tree::object();
-    for (const auto& [name, aliases] : table.rules.column_aliases)
-        columns.set(name, tree::array_of(aliases));
-    out.set("column_aliases", std::move(columns));
+    out.set("column_aliases", json_of(table.rules.column_aliases));
     out.set("table_aliases", json_of(table.rules.table_aliases));
+    out.set("own_column_names", json_of(table.rules.own_names.columns));
+    out.set("own_table_names", json_of(table.rules.own_names.tables));
     auto keys = tree::array();
     for (const auto& each : table.foreign_keys)
         keys.push_back(json_of(each));

@@ -20,6 +20,7 @@ namespace {
 // The statement explains where these columns have gone.
 void follow_hidden_columns(table_state& table, const statement& parsed) {
     note_renamed_columns(table, parsed.renamed_columns);
+    table.rules.own_names.follow_alter(parsed);
     auto& hidden = table.rules.hidden_columns;
     const auto take = [&](const std::string& name) {
         const auto found = std::ranges::find_if(
@@ -328,6 +329,17 @@ void ddl_follower::keep_rules(const table_state& former, const table_name& name)
     task_.tables.note_change(table);
 }
 
+// The name has another table now, which continues or copies `former` unless that is null.
+void ddl_follower::follow_origin(const table_state* former, const table_name& name) {
+    if (former != nullptr) keep_rules(*former, name);
+    auto* table = task_.tables.find_known(name);
+    if (table == nullptr || !task_.settings.has_column_rules()) return;
+    name_history names;
+    if (former != nullptr) names.inherit(former->name, former->rules.own_names);
+    table->rules.own_names = std::move(names);
+    task_.tables.note_change(*table);
+}
+
 result<> ddl_follower::add_unannounced(table_state& table, bool precedes_takeover) {
     if (precedes_takeover && table.is_dropped && table.definition) {
         resume_dropped(task_, events_, table);
@@ -425,6 +437,8 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
     const auto* model = parsed.model ? task_.tables.find_known(*parsed.model) : nullptr;
     note_new_shadow(task_, name, parsed, model);
     if (!task_.settings.captures(name)) {
+        // MySQL logs IF NOT EXISTS even for a table that exists.
+        if (!parsed.may_exist || task_.facts.is_mariadb) return follow_origin(model, name);
         if (model != nullptr) keep_rules(*model, name);
         return;
     }
@@ -459,7 +473,7 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
             parsed.model && parsed.precedes_takeover && has_unknown_origin(model);
         table.rules.hidden_columns.clear();
         table.masks.renamed_values.clear();
-        if (model != nullptr) keep_rules(*model, name);
+        follow_origin(model, name);
     } else if (model != nullptr && model != &table && may_have_created &&
                task_.settings.has_column_rules()) {
         // The catalog is ahead of the stream, so this statement may have created the table.
@@ -486,7 +500,7 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
     // pt-online-schema-change creates its table without LIKE.
     if (const auto* known = task_.tables.find_known(name);
         shadowed != nullptr && (known == nullptr || !has_followed_rules(*known)))
-        keep_rules(*shadowed, name);
+        follow_origin(shadowed, name);
     if (auto* ruled = task_.tables.find_known(name);
         ruled != nullptr && task_.settings.has_column_rules()) {
         follow_hidden_columns(*ruled, parsed);
@@ -513,8 +527,10 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
         return;
     }
     if (const auto* model = parsed.model ? task_.tables.find_known(*parsed.model) : nullptr;
-        model != nullptr && task_.settings.has_column_rules())
+        model != nullptr && task_.settings.has_column_rules()) {
         inherit_names(*model, *table);
+        table->rules.own_names.inherit(model->name, model->rules.own_names);
+    }
     report_renamed_values(task_, *table);
     table->ddl.types = types_after(declared_types_of(*table), parsed, *table);
     follow_column_names(*table, parsed);
@@ -602,7 +618,7 @@ void ddl_follower::check_exclusion(const table_state& table, const table_name& f
 }
 
 void ddl_follower::take_name(const table_name& name, const table_state& former) {
-    if (!task_.settings.captures(name)) return keep_rules(former, name);
+    if (!task_.settings.captures(name)) return follow_origin(&former, name);
     auto& table = task_.tables.entry(name);
     if (table.is_present && former.name == name) return note_altered(table, row_effect::none, "");
     auto expected = followed_columns(table);
@@ -612,6 +628,7 @@ void ddl_follower::take_name(const table_name& name, const table_state& former) 
         if (!former.rules.table_aliases.empty()) {
             table.rules.hidden_columns = former.rules.hidden_columns;
             inherit_names(former, table);
+            table.rules.own_names.columns = former.rules.own_names.columns;
         }
         table.ddl.has_unknown_columns = true;
         table.ddl.types = table.shadow.take_types(former.name.table);
@@ -626,7 +643,7 @@ void ddl_follower::take_name(const table_name& name, const table_state& former) 
     table.engine = former.engine;
     table.ddl.types = declared_types_of(former);
     check_origin(table, former, std::move(expected));
-    keep_rules(former, name);
+    follow_origin(&former, name);
     events_.repair(table, row_effect::changes_values, "has come with rows that the binlog lacks");
 }
 

@@ -38,6 +38,7 @@ class ddl_follower {
     void check_exclusion(const table_state& table, const table_name& former);
     void take_name(const table_name& name, const table_state& former);
     void keep_rules(const table_state& former, const table_name& name);
+    void follow_origin(const table_state* former, const table_name& name);
     void hide_copied_columns(table_state& table, const std::vector<std::string>& columns);
     void follow_query(table_state& table, const statement& parsed);
     void note_kept_rules(const table_state& table);

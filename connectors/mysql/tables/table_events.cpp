@@ -373,6 +373,7 @@ void table_events::renew(table_state& table, read_kind read) {
             "was replaced, or not captured for a while, and its topic keeps the earlier rows",
             true);
     }
+    if (table.is_dropped) table.rules.own_names = {};
     const auto& topic = table.topic;
     table = {.name = table.name,
              .id = ++task_.stored.last_table_id,

@@ -8,6 +8,7 @@
 #include "connectors/mysql/binlog/constraints.hpp"
 #include "connectors/mysql/binlog/statement.hpp"
 #include "connectors/mysql/model/binlog_point.hpp"
+#include "connectors/mysql/tables/name_history.hpp"
 
 namespace weir::connectors::mysql {
 
@@ -61,12 +62,14 @@ struct key_marks {
 
 // The names by which column rules match a table, and the columns that they have hidden.
 struct rule_marks {
-    // Earlier names.
-    std::map<std::string, std::vector<std::string>> column_aliases = {};
+    // Earlier names, also those of former tables and columns of the same name.
+    former_column_names column_aliases = {};
     std::vector<table_name> table_aliases = {};
+    name_history own_names = {};  // the aliases that count for columns.include
     std::map<std::string, std::uint32_t> hidden_columns = {};  // with their shown_characters()
     // In lower case; empty if none is hidden. A truncate rule for all tables does not count here.
     std::vector<std::string> clear_columns = {};
+    std::vector<std::string> derived_columns = {};  // those that were reported
 };
 
 // What earlier records have of a column.

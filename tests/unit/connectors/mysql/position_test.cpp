@@ -152,6 +152,7 @@ TEST(mysql_position, is_read_as_it_was_written) {
         .numbers = {{"e", 2}},
         .rules = {.column_aliases = {{"e", {"f"}}},
                   .table_aliases = {{"a", "d"}},
+                  .own_names = {{{"a", "d"}}, {{"e", {"f"}}}},
                   .hidden_columns = {{"g", 3}},
                   .clear_columns = {"e"}},
         .shadow = {.safe_name = "_c_gho", .columns = {"e"}},
@@ -172,6 +173,7 @@ TEST(mysql_position, is_read_as_it_was_written) {
     ASSERT_EQ(read.tables.size(), 1U);
     EXPECT_EQ(read.tables[0].name, table.name);
     EXPECT_EQ(read.tables[0].definition, table.definition);
+    EXPECT_TRUE(read.tables[0].rules.own_names.has({"a.b", "c", "e"}, {"a", "d", "f"}));
     EXPECT_EQ(read.tables[0].constraints, table.constraints);
     EXPECT_EQ(read.tables[0].ignored_repair_end, table.ignored_repair_end);
     EXPECT_EQ(offset_of(read.tables[0]), texts[2]);
