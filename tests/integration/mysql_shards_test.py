@@ -219,4 +219,15 @@ def the_truncate_of_a_new_shard_before_a_large_insert(shop):
     shop.reports("has also erased the rows")
 
 
+@scenario
+def a_truncate_spares_a_shard_with_the_same_prefix(shop):
+    _, source = create_shards(shop, tables=["items"], **{"topic.prefix": "shop"})
+    shop.more = source + shop.sink("copy", EVOLVING)
+    shop.run()
+    shop.expect("select count(*) from shop.items", 6)
+    shop.source("truncate items; insert into items(id) values (4)")
+    problem(shop, "copy", "several sources")
+    shop.expect("select id from shop.items where id > 3", 4, 101, 102, 103)
+
+
 main()

@@ -123,6 +123,8 @@ result<> opening::connect(const std::optional<error>& gap) {
         if (secret->empty()) *secret = cdc::random_salt().value_or("");
         if (secret->empty()) return fail("cannot generate a random salt", error_kind::temporary);
     }
+    // If shards share a topic.prefix, the Postgres sink tells their tables apart only by these ids.
+    if (stored.last_table_id == 0) stored.last_table_id = task_.facts.fingerprint >> 2U;
     if (auto read = read_file_facts(); !read) return read;
     if (is_finished()) return {};
     if (auto checked = check_moved_tables(task_, events_); !checked) return checked;
