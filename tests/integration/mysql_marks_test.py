@@ -5,7 +5,7 @@ import threading
 from concurrent.futures import ThreadPoolExecutor
 
 from mysql_pair import watched_dsn
-from mysql_pipeline import ITEMS, main, only_on
+from mysql_pipeline import ITEMS, main, mysql_only, only_on
 from mysql_server import execute
 from node import wait_for
 from sync_pair import EVOLVING, SECONDS, scenario
@@ -153,6 +153,30 @@ def with_a_grant_a_read_does_not_wait_for_readers(shop):
     with shop.source.connect() as reader:
         execute(reader, "lock tables log read")
         shop.start_copy("log")
+
+
+@scenario
+@mysql_only  # Debian's MariaDB has this engine only as a plugin.
+def an_archive_is_not_read_during_an_insert(shop):
+    server = shop.use_own_server()
+    shop.source("""create table log(n int) engine = archive; insert into log values (1);
+        do get_lock('gate', 60)""")
+    with ThreadPoolExecutor() as pool:
+        insert = pool.submit(server.sql,
+                             "insert into shop.log values (2), (3), (get_lock('gate', 600))")
+        try:
+            wait_for(lambda: "User lock" in str(server.sql("show processlist")), SECONDS,
+                     "the insert waits")
+            assert len(shop.source("select n from log")) == 3
+            shop.more = shop.sink("copy", EVOLVING)
+            shop.run()
+            shop.reports("shop.log", "Access denied", "LOCK TABLES")
+            server.sql("grant lock tables on *.* to weir")
+            shop.reports("shop.log", "Lock wait timeout")
+        finally:
+            shop.source("do release_lock('gate')")
+        insert.result()
+    shop.apply("log", "insert into log values (3)")
 
 
 main()

@@ -28,6 +28,10 @@ result<> begin_transaction(session& server) {
     return server.execute("START TRANSACTION READ ONLY");
 }
 
+std::string touch_sql(const table_name& table) {
+    return "SELECT 1 FROM " + quoted_name(table) + " LIMIT 1";
+}
+
 // A condition must select the same rows as in the user's own sessions.
 result<session_zone> use_default_zone(session& server) {
     const auto rows = server.query(
@@ -227,9 +231,20 @@ result<> chunk_reader::await_inserts(const table_name& table) {
         error_kind::temporary);
 }
 
+// The reader's own lock comes first, so that no DDL can wait between the two sessions.
+result<> chunk_reader::lock_archive(const table_name& table, session& locker) {
+    if (auto done = server_->execute(touch_sql(table)); !done) return done;
+    auto done = locker.execute("LOCK TABLES " + quoted_name(table) + " READ");
+    if (!done)
+        done.error().text +=
+            ". An ARCHIVE table without a key shows the rows of unfinished inserts, so its read "
+            "needs a brief LOCK TABLES: grant that";
+    return done;
+}
+
 // No DDL may come between the view and the rows, because the stream would not have it before them.
 result<low_mark> chunk_reader::open_locked_view(const read_job& job) {
-    const auto touch = "SELECT 1 FROM " + quoted_name(job.table) + " LIMIT 1";
+    const auto touch = touch_sql(job.table);
     if (!server_->is_mariadb()) {
         // The high mark must follow the view; see begin_transaction().
         auto low = open_view(job, true);
@@ -316,6 +331,8 @@ result<> chunk_reader::read_keyless(const read_job& job, const row_query& query)
     // Other engines have no views, so the mark must follow the beginning of the query.
     const auto marker = is_innodb ? nullptr : second_session();
     if (!high || !marker) return high ? pass(marker) : pass(high);
+    const bool needs_lock = engine_ == "archive";
+    if (auto done = needs_lock ? lock_archive(job.table, **marker) : result<>(); !done) return done;
     bool needs_mark = true;
     std::unique_ptr<chunk> next;
     // The stream waits for the marks, so they do not wait for rows.
@@ -323,6 +340,8 @@ result<> chunk_reader::read_keyless(const read_job& job, const row_query& query)
         if (!std::exchange(needs_mark, false)) return {};
         if (!is_innodb) high = read_binlog_end(**marker);
         if (!high) return pass(high);
+        if (auto done = needs_lock ? (*marker)->execute("UNLOCK TABLES") : result<>(); !done)
+            return done;
         next = std::make_unique<chunk>(*low, *high, definition);
         return give(std::make_unique<chunk>(*low, *high, definition));
     };
@@ -346,7 +365,7 @@ result<> chunk_reader::end_table(const read_job& job, std::unique_ptr<chunk> las
     last->ends_snapshot = job.snapshot && !last->cells.empty();
     if (last->ends_snapshot) {
         const auto has_rows = [&](const table_name& each) {
-            const auto rows = server_->query("SELECT 1 FROM " + quoted_name(each) + " LIMIT 1");
+            const auto rows = server_->query(touch_sql(each));
             return rows && !rows->empty();
         };
         last->ends_snapshot = std::none_of(std::ranges::upper_bound(*job.snapshot, job.table),

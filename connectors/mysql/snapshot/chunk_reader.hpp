@@ -78,6 +78,7 @@ class chunk_reader {
     // Returns false if the job is cancelled.
     bool pause();
     result<> await_inserts(const table_name& table);
+    result<> lock_archive(const table_name& table, session& locker);
     result<low_mark> open_view(const read_job& job, bool wants_view_place);
     result<low_mark> open_locked_view(const read_job& job);
     result<low_mark> try_view(const table_name& table, bool wants_view_place);
