@@ -21,5 +21,5 @@ weir_connector(mysql OPTIONAL
   tables/later_masks.cpp tables/read_history.cpp tables/table_book.cpp tables/table_events.cpp
   verify/create_text.cpp verify/cutover_survey.cpp verify/provided_tables.cpp
   verify/table_outline.cpp tables/renamed_values.cpp tables/name_history.cpp
-  tables/derived_columns.cpp
+  tables/derived_columns.cpp binlog/computed_columns.cpp tables/rule_doubts.cpp
   LINK weir_capture weir_compress weir_crc Threads::Threads MODULES libmariadb)

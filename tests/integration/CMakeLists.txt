@@ -50,7 +50,7 @@ weir_integration_tests("mysql;full_only" mysql_edits mysql_masks mysql_repairs m
   mysql_text mysql_access mysql_gaps mysql_cascades mysql_swaps mysql_hosts mysql_marks mysql_kept
   mysql_columns mysql_locks mysql_conditions mysql_offsets mysql_successors mysql_galera
   mysql_group mysql_cascade_reads mysql_mask_gaps mysql_requests mysql_shards mysql_takeover
-  mysql_settings mysql_mask_renames mysql_forms mysql_rereads)
+  mysql_settings mysql_mask_renames mysql_forms mysql_rereads mysql_derived)
 set_tests_properties(mysql_repairs_test mysql_copy_test mysql_faults_test mysql_verify_test
   mysql_edits_test mysql_masks_test mysql_import_test mysql_types_test mysql_backlog_test
   mysql_text_test mysql_access_test mysql_gaps_test mysql_cascades_test mysql_swaps_test

@@ -199,25 +199,40 @@ def an_inclusion_stays_with_its_table_in_a_swap(shop):
 
 
 @scenario
-def a_column_generated_from_a_hidden_one_is_a_problem(shop):
-    shop.source("""create table people(id int primary key, `E``mail` varchar(40), n int,
-        low varchar(40) as (lower(`e``mail`)), label varchar(40) as (concat('`E``mail`', n)),
-        masked varchar(40) as (upper(`e``mail`)) stored)""")
-    shop.capture = {"columns.mask": ["shop.people.e?mail", "shop.people.masked"]}
-    found = shop.check(shop.text(), "--connect")[1]
-    assert found.count("is generated from") == 1 and "shop.people.low is generated" in found, found
-    shop.run()
-    shop.reports("shop.people.low is generated from the hidden column E`mail")
-    shop.weir.stop()
-    shop.capture["on_difference"] = "accept"
-    shop.run()
+def an_inclusion_follows_if_not_exists_or_is_a_problem(shop):
+    include(shop, "id", "a")
     shop.settle()
     shop.weir.stop()
-    del shop.capture["on_difference"]
+    shop.source("create table if not exists copy like people")
     shop.run()
-    shop.source("alter table people add head varchar(40) as (left(masked, 9))")
-    shop.reports("shop.people.head is generated from the hidden column masked")
-    assert "people.low" not in shop.source_problems()
+    if not shop.server.is_mariadb:
+        return shop.reports("shop.copy may have been created LIKE shop.people")
+    assert row_after(shop, "insert into copy select * from people", "copy") == {"id": 2, "a": "x"}
+
+
+@scenario
+def leaving_a_renamed_column_out_of_a_list_is_a_problem(shop):
+    include(shop, "id", "a", "ssn")
+    shop.source("alter table people rename column ssn to tax")
+    shop.until(lambda: any("tax" in each["after"] for each in shop.events("people", "r")), "a read")
+    shop.weir.stop()
+    shop.capture["columns.include"].remove("shop.people.ssn")
+    shop.run()
+    shop.reports("an edit may hide a column of table shop.people", "under a former name")
+
+
+@scenario
+def a_rename_to_an_included_name_is_a_problem(shop):
+    include(shop, "id", "a")
+    shop.source("""create table next(id int primary key, a text, ssn text);
+        insert into next select * from people; rename table people to former, next to people""")
+    shop.settle()
+    assert not shop.source_problems()
+    shop.source("alter table people drop a, rename column ssn to a")
+    shop.reports("left out column shop.people.ssn", "new name shop.people.a")
+    shop.source("""create table other(id int primary key, pin text);
+        insert into other values (1, 'x'); drop table items; rename table other to items""")
+    shop.reports("left out column shop.other.pin", "new name shop.items.pin")
 
 
 main()

@@ -34,6 +34,7 @@ struct column_rules {
     std::vector<name_pattern> excluded;
     std::vector<rule> changes;
 
+    bool empty() const { return included.empty() && excluded.empty() && changes.empty(); }
     // A rule applies to a column if it matches the column's name or one of its aliases.
     bool captures(const relation& table, const column& field) const;
     bool excludes(const relation& table, const column& field) const;

@@ -49,10 +49,15 @@ bool is_period(token_reader tokens) {
     return tokens.accept("period") && tokens.is("for if");
 }
 
+void add_column(token_reader& tokens, statement& into) {
+    into.added_columns.push_back(tokens.take_column());
+    read_computed_column(tokens, into.added_columns.back(), into.computed_columns);
+}
+
 // Older rows have null in a new column, unless one of these words gives them a value.
 void read_added_column(token_reader& tokens, statement& into) {
     const bool is_list = tokens.is("(");
-    if (!is_list) into.added_columns.push_back(tokens.take_column());
+    if (!is_list) add_column(tokens, into);
     const bool is_checked = has_json_check(tokens);
     for (const int level = tokens.depth();
          !tokens.at_end() && (tokens.depth() > level || !tokens.is(","));) {
@@ -73,7 +78,7 @@ void read_added_column(token_reader& tokens, statement& into) {
             continue;
         }
         tokens.take();
-        if (precedes_column) into.added_columns.push_back(token_reader(tokens).take_column());
+        if (auto rest = tokens; precedes_column) add_column(rest, into);
         if (!has_value && (!is_default || tokens.is("null"))) continue;
         raise_effect(into, row_effect::changes_values);
         into.may_drop_rows |= is_checked;
@@ -188,6 +193,7 @@ void read_defaulted_column(token_reader tokens, statement& into) {
     tokens.accept("column");
     tokens.skip("if exists");
     into.defaulted_columns.push_back(tokens.take_column());
+    read_computed_column(tokens, into.defaulted_columns.back(), into.computed_columns);
 }
 
 void read_alter_clause(token_reader& tokens, statement& into) {
@@ -198,12 +204,15 @@ void read_alter_clause(token_reader& tokens, statement& into) {
     if (tokens.accept("change")) {
         tokens.accept("column");
         read_renamed_column(tokens, into);
+        read_computed_column(tokens, into.renamed_columns.back().second, into.computed_columns);
         return read_modified_column(tokens, into.renamed_columns.back().first, into);
     }
     if (tokens.accept("modify")) {
         tokens.accept("column");
         tokens.skip("if exists");
-        return read_modified_column(tokens, tokens.take_column(), into);
+        auto name = tokens.take_column();
+        read_computed_column(tokens, name, into.computed_columns);
+        return read_modified_column(tokens, std::move(name), into);
     }
     // Rows whose value no new list has are deleted.
     if (tokens.accept("reorganize")) {
@@ -305,6 +314,7 @@ void read_create(token_reader& tokens, statement& into) {
     into.may_replace = replaces;
     tokens.skip("if not exists");
     add_table(tokens, into);
+    if (tokens.is("(")) into.computed_columns = read_computed_columns(tokens);
     tokens.accept("(");
     if (tokens.accept("like")) into.model = tokens.take_table();
     // Only a session that logs statements leaves the query in. Partitions have VALUES too.

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "connectors/mysql/binlog/computed_columns.hpp"
 #include "connectors/mysql/binlog/tokens.hpp"
 
 namespace weir::connectors::mysql {
@@ -92,6 +93,7 @@ struct statement {
     std::vector<std::string> defaulted_columns = {};   // named by ALTER COLUMN
     std::vector<std::string> renumbered_columns = {};  // with AUTO_INCREMENT, which replaces a 0
     std::vector<std::pair<std::string, std::string>> renamed_columns = {};
+    std::vector<computed_column> computed_columns = {};
     bool has_hash_name = false;      // see is_hash_name()
     bool precedes_takeover = false;  // see position::taken_at
     bool has_query = false;          // CREATE TABLE ... SELECT, logged without its rows

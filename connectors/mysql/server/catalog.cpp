@@ -299,6 +299,15 @@ result<std::vector<generated_column>> list_generated_columns(session& server,
     return out;
 }
 
+// MySQL's information_schema garbles the names in an expression unless they are ASCII.
+result<std::vector<computed_column>> list_computed_columns(session& server,
+                                                           const table_name& name) {
+    const auto text = read_create_text(server, name);
+    if (text) return read_computed_columns(token_reader(*text, 0, name.database));
+    if (lacks_grant(text.error())) return {};
+    return pass(text);
+}
+
 result<bool> has_primary_key(session& server, const table_name& name) {
     const auto rows = server.query("SELECT 1 FROM information_schema.STATISTICS" +
                                    about_table(name) + " AND INDEX_NAME = 'PRIMARY'");

@@ -42,6 +42,9 @@ struct generated_column {
 result<std::vector<generated_column>> list_generated_columns(session& server,
                                                              const table_name& name);
 
+// Empty if the user has grants only on columns, or if the table does not exist.
+result<std::vector<computed_column>> list_computed_columns(session& server, const table_name& name);
+
 // Nothing if the user has grants only on columns. Empty if the table does not exist.
 result<std::optional<constrained_columns>> read_constraints(session& server,
                                                             const table_name& name);

@@ -323,7 +323,7 @@ bool backfill::begin_chunk() {
         table.constraints = chunk_->constraints;
         task.tables.note_change(table);
     }
-    report_derived_columns(task, table, chunk_->generated);
+    report_derived_columns(task, table, chunk_->computed);
     auto& read = table.reads.front();
     // The table has lost its key since the read began, so the reader has started over.
     if (definition.key.empty() && !std::exchange(read.after, {}).empty())

@@ -96,7 +96,7 @@ std::unique_ptr<chunk> chunk_reader::take(std::chrono::milliseconds timeout) {
 result<> chunk_reader::give(std::unique_ptr<chunk> next) {
     next->engine = engine_;
     next->constraints = constraints_;
-    next->generated = generated_;
+    next->computed = computed_;
     {
         std::unique_lock lock(mutex_);
         changed_.wait(lock, [&] { return ready_.size() < chunks_ahead || is_cancelled_; });
@@ -146,10 +146,10 @@ result<> chunk_reader::run(const read_job& job) {
     if (!constraints) return pass(constraints);
     constraints_ = std::move(*constraints);
     engine_ = table->engine;
-    if (!settings_.events.columns.hiding().empty()) {
-        auto generated = list_generated_columns(*server_, job.table);
-        if (!generated) return pass(generated);
-        generated_ = std::move(*generated);
+    if (!settings_.events.columns.empty()) {
+        auto computed = list_computed_columns(*server_, job.table);
+        if (!computed) return pass(computed);
+        computed_ = std::move(*computed);
     }
     if (!job.reads_rows || table->definition.columns.empty()) {
         auto only = std::make_unique<chunk>();

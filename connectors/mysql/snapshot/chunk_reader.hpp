@@ -38,7 +38,7 @@ struct chunk {
     bool is_view = false;     // see described_table
     std::string engine = {};  // likewise
     std::optional<constrained_columns> constraints = {};
-    std::vector<generated_column> generated = {};  // empty unless a rule hides a column
+    std::vector<computed_column> computed = {};  // empty without column rules
     bool ends_table = false;
     bool ends_snapshot = false;  // no later table of the snapshot has rows
     std::optional<error> failure = {};
@@ -91,7 +91,7 @@ class chunk_reader {
     visible_place visible_;
     std::string engine_;                              // of the job's table
     std::optional<constrained_columns> constraints_;  // likewise
-    std::vector<generated_column> generated_;         // likewise
+    std::vector<computed_column> computed_;           // likewise
     std::vector<std::uint16_t> chosen_key_;  // the record key, unless it is the table's own
     session_zone zone_ = session_zone::utc;  // of server_
     std::unique_ptr<session> second_;

@@ -341,14 +341,11 @@ bool is_signal_table_hidden(session& server, const source_settings& settings) {
 }
 
 result<> check_derived_columns(session& server, const source_settings& settings,
-                               const table_name& name, const table_definition& definition,
-                               std::vector<finding>& into) {
-    const auto& options = settings.events;
-    if (options.columns.hiding().empty()) return {};
-    const auto generated = list_generated_columns(server, name);
-    if (!generated) return pass(generated);
-    const auto relation = relation_of(name, definition, options.format);
-    for (auto& each : find_derived_columns(relation, *generated, options.columns))
+                               const table_state& table, std::vector<finding>& into) {
+    if (!settings.has_column_rules()) return {};
+    const auto computed = list_computed_columns(server, table.name);
+    if (!computed) return pass(computed);
+    for (auto& each : find_derived_columns(table, *computed, settings.events.columns))
         into.push_back({severity::warning, std::move(each.warning), "tables"});
     return {};
 }
@@ -381,7 +378,8 @@ result<> check_columns(session& server, const source_settings& settings,
                             "tables"});
         if (!table || table->definition.columns.empty()) continue;
         columns.add(each.name, *table);
-        auto checked = check_derived_columns(server, settings, each.name, table->definition, into);
+        const table_state state = {.name = each.name, .definition = table->definition};
+        auto checked = check_derived_columns(server, settings, state, into);
         if (!checked) return checked;
     }
     columns.finish();

@@ -55,9 +55,7 @@ struct source_settings {
     bool captures(const table_name& name) const;
     // Whether an exclusion matches the table, or the original of an online schema change's table.
     bool excludes_rows_of(const table_name& name) const;
-    bool has_column_rules() const {
-        return !events.columns.included.empty() || !events.columns.hiding().empty();
-    }
+    bool has_column_rules() const { return !events.columns.empty(); }
 };
 
 std::span<const sdk::option> option_table();

@@ -252,6 +252,7 @@ void add_hidden_columns(const table_state& table, tree& into) {
     into.set("hidden_columns", std::move(names));
     into.set("truncated_columns", std::move(truncated));
     into.set("derived_columns", tree::array_of(table.rules.derived_columns));
+    into.set("omitted_columns", tree::array_of(table.rules.omitted_columns));
 }
 
 void add_topic_flags(const topic_state& topic, tree& into) {
@@ -311,7 +312,8 @@ rule_marks rules_in(const tree& json) {
         .table_aliases = names_in(json["table_aliases"]),
         .own_names = {names_in(json["own_table_names"]), former_names_in(json["own_column_names"])},
         .clear_columns = texts_of(json["clear_columns"]),
-        .derived_columns = texts_of(json["derived_columns"])};
+        .derived_columns = texts_of(json["derived_columns"]),
+        .omitted_columns = texts_of(json["omitted_columns"])};
     for (const auto& name : texts_of(json["hidden_columns"]))
         out.hidden_columns[name] = number_of<std::uint32_t>(json["truncated_columns"][name]);
     return out;

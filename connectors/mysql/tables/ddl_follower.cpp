@@ -12,6 +12,7 @@
 #include "connectors/mysql/tables/hidden_columns.hpp"
 #include "connectors/mysql/tables/key_effects.hpp"
 #include "connectors/mysql/tables/renamed_values.hpp"
+#include "connectors/mysql/tables/rule_doubts.hpp"
 #include "connectors/mysql/tables/takeover_backlog.hpp"
 
 namespace weir::connectors::mysql {
@@ -68,27 +69,6 @@ bool leave_engine(const task_state& task, table_state& table, const std::string&
     const auto former = std::exchange(table.engine, next);
     // The catalog was ahead, and the table had another engine at its repair.
     return may_differ(task, former) || task.statement_place() < table.ignored_repair_end;
-}
-
-// A name keeps the rules that it has inherited, because its next column often gets the same values.
-// `expected` is what the rules showed of that column before.
-void note_reused_name(task_state& task, const table_state& table, const std::string& name,
-                      std::uint32_t expected = all_characters) {
-    if (table.rules.column_aliases.empty()) return;
-    const auto& rules = task.settings.events.columns;
-    const table_state plain = {.name = table.name,
-                               .rules = {.table_aliases = table.rules.table_aliases}};
-    if (shown_of(rules, table, name) >= std::min(expected, shown_of(rules, plain, name))) return;
-    task.note_doubt("any new column " + name + " of table " + table.name.text() +
-                    " is hidden, because an earlier column of its name was");
-}
-
-void note_reused_names(task_state& task, const table_state& table, const statement& parsed) {
-    for (const auto& each : parsed.added_columns) {
-        if (!table.numbers.contains(base::lower(each))) note_reused_name(task, table, each);
-    }
-    for (const auto& [former, name] : parsed.renamed_columns)
-        note_reused_name(task, table, name, shown_of(task.settings.events.columns, table, former));
 }
 
 // If the new table is that of an online schema change, notes how it has begun.
@@ -280,6 +260,7 @@ void ddl_follower::apply(const statement& parsed) {
         else
             vacate(name, "dropped");
     }
+    report_computed_columns(task_, parsed);
     // A partition and a table have exchanged their rows, so each needs the other's rules.
     if (parsed.is == verb::alter && parsed.tables.size() == 2) {
         for (const auto index : {0UL, 1UL}) {
@@ -476,8 +457,8 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
         follow_origin(model, name);
     } else if (model != nullptr && model != &table && may_have_created &&
                task_.settings.has_column_rules()) {
-        // The catalog is ahead of the stream, so this statement may have created the table.
-        inherit_names(*model, table);
+        // The catalog is ahead of the stream.
+        follow_possible_model(task_, *model, table);
     }
     follow_query(table, parsed);
     if (table.ddl.may_be_renamed)
@@ -503,7 +484,10 @@ void ddl_follower::alter(const table_name& name, const statement& parsed) {
         follow_origin(shadowed, name);
     if (auto* ruled = task_.tables.find_known(name);
         ruled != nullptr && task_.settings.has_column_rules()) {
+        const table_state before = {.name = name, .rules = ruled->rules};
         follow_hidden_columns(*ruled, parsed);
+        for (const auto& [former, now] : parsed.renamed_columns)
+            report_inclusion(task_, {before, former}, {*ruled, now});
         task_.tables.note_change(*ruled);
     }
     if (shadowed != nullptr) {
@@ -642,8 +626,13 @@ void ddl_follower::take_name(const table_name& name, const table_state& former) 
     events_.renew(table, read_kind::definition);
     table.engine = former.engine;
     table.ddl.types = declared_types_of(former);
-    check_origin(table, former, std::move(expected));
+    check_origin(table, former, expected);
     follow_origin(&former, name);
+    // The routine replacement of a table has its columns.
+    for (const auto& each : followed_columns(former)) {
+        if (!base::contains_in_any_case(expected, each))
+            report_inclusion(task_, {former, each}, {table, each});
+    }
     events_.repair(table, row_effect::changes_values, "has come with rows that the binlog lacks");
 }
 

@@ -222,7 +222,10 @@ bool hides_columns(const cdc::column_rules& rules,
 void note_hidden_columns(table_state& table, const cdc::column_rules& rules) {
     table.rules.hidden_columns.clear();
     table.rules.clear_columns.clear();
+    table.rules.omitted_columns.clear();
     for (const auto& each : table.relation->columns) {
+        if (!rules.captures(*table.relation, each))
+            table.rules.omitted_columns.push_back(each.name);
         const auto shown = shown_characters(rules, *table.relation, each);
         if (shown != all_characters) table.rules.hidden_columns[each.name] = shown;
         if (shown > 0 && !has_own_rule(*table.relation, each, rules, scope::database))
@@ -262,15 +265,21 @@ std::uint32_t shown_of(const cdc::column_rules& rules, const table_state& table,
     return shown_characters(rules, only, only.columns.front());
 }
 
+std::uint32_t delivered_characters(const cdc::column_rules& rules, const table_state& table,
+                                   const std::string& column) {
+    return captures_column(rules, table, column) ? shown_of(rules, table, column) : 0;
+}
+
 std::vector<std::string> newly_hidden_columns(const cdc::column_rules& rules,
                                               const table_state& table) {
     std::vector<std::string> out;
     if (!table.definition) return out;
     const auto& hidden = table.rules.hidden_columns;
     for (const auto& each : table.definition->columns) {
+        if (std::ranges::count(table.rules.omitted_columns, each.name) > 0) continue;
         const auto found = hidden.find(each.name);
         const auto before = found == hidden.end() ? all_characters : found->second;
-        const auto shown = shown_of(rules, table, each.name);
+        const auto shown = delivered_characters(rules, table, each.name);
         if (shown < before && (shown == 0 || may_exceed(each, shown))) out.push_back(each.name);
     }
     return out;

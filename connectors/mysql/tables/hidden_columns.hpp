@@ -51,6 +51,9 @@ bool captures_column(const cdc::column_rules& rules, const table_state& table,
                      const std::string& column);
 std::uint32_t shown_of(const cdc::column_rules& rules, const table_state& table,
                        const std::string& column);
+// Like shown_of(), but 0 if columns.include leaves the column out.
+std::uint32_t delivered_characters(const cdc::column_rules& rules, const table_state& table,
+                                   const std::string& column);
 // The columns of the table's definition of which the rules show less than its last records did.
 std::vector<std::string> newly_hidden_columns(const cdc::column_rules& rules,
                                               const table_state& table);

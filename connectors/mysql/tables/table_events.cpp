@@ -600,6 +600,8 @@ void table_events::follow_options(table_state& table) {
     table.topic.has_records |= lacks_deletes;
     table.topic.row_digest = row;
     repair(table, effect, "has records that were written with other options");
+    // Even without a repair, the new rules must be checked against the catalog.
+    if (table.reads.empty()) task_.tables.add_read(table, {read_kind::definition});
 }
 
 }  // namespace weir::connectors::mysql

@@ -69,7 +69,8 @@ struct rule_marks {
     std::map<std::string, std::uint32_t> hidden_columns = {};  // with their shown_characters()
     // In lower case; empty if none is hidden. A truncate rule for all tables does not count here.
     std::vector<std::string> clear_columns = {};
-    std::vector<std::string> derived_columns = {};  // those that were reported
+    std::vector<std::string> derived_columns = {};  // the digests of those that were reported
+    std::vector<std::string> omitted_columns = {};  // excluded, or not included
 };
 
 // What earlier records have of a column.

@@ -38,7 +38,7 @@ std::expected<sourced_tables, std::string> read_compared(source_and_sink pair,
     auto found = read_source_tables(pair);
     if (!found || (found->tables.empty() && found->view_inputs.empty())) return found;
     const auto& rules = found->settings.events.columns;
-    if (!rules.hiding().empty() || !rules.included.empty()) {
+    if (!rules.empty()) {
         pair.positions = host.read_positions(pair.source.component());
         if (pair.positions.empty()) {
             report_general(host, "note",

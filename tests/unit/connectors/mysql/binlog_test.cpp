@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "base/compress/crc32.hpp"
+#include "base/text/lists.hpp"
 #include "connectors/mysql/binlog/constraints.hpp"
 #include "tests/unit/connectors/mysql/binlog_rig.hpp"
 
@@ -115,6 +116,23 @@ INSTANTIATE_TEST_SUITE_P(mysql, recorded, testing::Values("8.4", "mariadb"));
 
 statement parsed(std::string_view text, std::uint64_t sql_mode = 0) {
     return read_statement(token_reader(text, sql_mode, "db"));
+}
+
+TEST(mysql_statement, names_the_operands_of_computed_columns) {
+    const auto computed = [](std::string_view text) {
+        std::string out;
+        for (const auto& each : parsed(text).computed_columns)
+            out += each.name + "<" + base::join(each.operands, ",") + " ";
+        return out;
+    };
+    EXPECT_EQ(computed("create table t(a decimal(9,2) default null, b int as (f(`a`, 'c')) stored,"
+                       "key k(a, b), c int default g(t.b) comment 'x') default charset latin1"),
+              "b<a c<b ");
+    EXPECT_EQ(computed("alter table t add a int, add b int generated always as (a) after x,"
+                       "add (c int default (b), d int), change e f int as (d),"
+                       "modify g int default f, alter h set default (g), default charset latin1"),
+              "b<a c<b f<d g<f h<g ");
+    EXPECT_EQ(computed("create table t (select a, b as c from u)"), "");
 }
 
 std::string names_in(std::string_view text, std::uint64_t sql_mode = 0) {

@@ -1,0 +1,39 @@
+#include "connectors/mysql/binlog/computed_columns.hpp"
+
+namespace weir::connectors::mysql {
+namespace {
+
+// Takes parentheses, a call, or a single token. MariaDB's defaults need no parentheses.
+void read_term(token_reader& tokens, computed_column& into) {
+    using enum token_reader::kind;
+    const int level = tokens.depth();
+    do {
+        const bool is_null = tokens.is("null");
+        const auto [is, text] = tokens.take();
+        into.expression.append(text).append(" ");
+        if ((is == word || is == quoted_name) && !is_null && !tokens.is("( ."))
+            into.operands.insert(text);
+    } while (!tokens.at_end() && (tokens.depth() > level || tokens.is("(")));
+}
+
+}  // namespace
+
+void read_computed_column(token_reader tokens, std::string name,
+                          std::vector<computed_column>& into) {
+    if (!tokens.find("as default , )") || !tokens.accept("as default")) return;
+    computed_column column = {std::move(name)};
+    read_term(tokens, column);
+    if (!column.operands.empty()) into.push_back(std::move(column));
+}
+
+std::vector<computed_column> read_computed_columns(token_reader tokens) {
+    std::vector<computed_column> out;
+    for (tokens.find("("); tokens.accept("( ,"); tokens.find(", )")) {
+        if (tokens.is("( select with")) break;
+        auto name = tokens.take_column();
+        read_computed_column(tokens, std::move(name), out);
+    }
+    return out;
+}
+
+}  // namespace weir::connectors::mysql

@@ -1,0 +1,30 @@
+// rule_doubts: reports the statements after which column rules may hide or show other values than
+// the user expects. Pure, apart from the log.
+#pragma once
+
+#include "connectors/mysql/source/task_state.hpp"
+#include "connectors/mysql/tables/hidden_columns.hpp"
+
+namespace weir::connectors::mysql {
+
+// A name keeps the rules that it has inherited, because its next column often gets the same values.
+// `expected` is what the rules showed of that column before.
+void note_reused_name(task_state& task, const table_state& table, const std::string& name,
+                      std::uint32_t expected = all_characters);
+// The same for the columns that an ALTER adds or renames.
+void note_reused_names(task_state& task, const table_state& table, const statement& parsed);
+
+// Does not ask the catalog, which may have lost the statement's columns by now.
+void report_computed_columns(task_state& task, const statement& parsed);
+
+// CREATE TABLE IF NOT EXISTS may have created the table as a copy of `model`.
+void follow_possible_model(task_state& task, const table_state& model, table_state& table);
+
+struct named_column {
+    const table_state& table;
+    const std::string& name;
+};
+// Reports a rename that brings a column under columns.include.
+void report_inclusion(task_state& task, const named_column& former, const named_column& now);
+
+}  // namespace weir::connectors::mysql

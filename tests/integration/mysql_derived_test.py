@@ -1,0 +1,79 @@
+"""Goal: the source reports a column that the server computes from hidden values.
+Method: mask a column, and use it in generated columns and defaults."""
+from mysql_masked import MASK, USERS, start_masked
+from mysql_pipeline import main
+from sync_pair import scenario
+
+LOW = "alter table users add low varchar(40) as (lower(email))"
+
+
+def accept(shop):
+    for action in ("accept", "report"):
+        shop.settle()
+        shop.weir.stop()
+        shop.capture["on_difference"] = action
+        shop.run()
+
+
+@scenario
+def check_and_health_name_each_revealing_column(shop):
+    shop.source("""set sql_quote_show_create = 0;
+        create table users(id int primary key, email varchar(40), `电话` varchar(40), n int,
+            low varchar(40) as (lower(EMAIL)), phone varchar(40) as (trim(`电话`)) stored,
+            login varchar(40) default (upper(email)), label varchar(40) as (concat('email', n)),
+            masked varchar(40) as (upper(email)));
+        set sql_quote_show_create = 1""")
+    shop.capture = {"columns.mask": ["users.email", "users.电话", "users.masked"]}
+    warnings = [f"shop.users.{each} is computed from" for each in ("low", "phone", "login")]
+    found = shop.check(shop.text(), "--connect")[1]
+    assert all(each in found for each in warnings) and found.count("is computed") == 3, found
+    shop.run()
+    shop.reports(*warnings)
+    assert shop.source_problems().count("is computed") == 3
+
+
+@scenario
+def an_accepted_column_is_reported_only_if_it_changes(shop):
+    start_masked(shop)
+    shop.source("alter table users add head varchar(40) as (left(email, 1))")
+    shop.reports("shop.users.head is computed from hidden values (email)")
+    shop.until(lambda: len(shop.events("users", "r")) == 2, "the repair")
+    accept(shop)
+    shop.source("alter table users add n int not null default 7")
+    shop.expect("select n from shop.users", (7,))
+    assert not shop.source_problems()
+    shop.source("""set sql_log_bin = 0;
+        alter table users modify head varchar(40) as (left(email, 40)); set sql_log_bin = 1;
+        alter table users add m int""")
+    shop.reports("shop.users.head is computed")
+
+
+@scenario
+def a_column_that_exists_only_in_a_backlog_is_reported(shop):
+    start_masked(shop)
+    shop.weir.stop()
+    shop.source(f"""{LOW}; insert into users(id, email) values (2, 'private-2');
+        alter table users drop low""")
+    shop.run()
+    shop.reports("shop.users.low is computed")
+
+
+@scenario
+def a_new_rule_is_checked_without_a_read_of_rows(shop):
+    shop.source(f"{USERS}; {LOW}")
+    shop.start_copy("users")
+    shop.weir.stop()
+    shop.capture = {**MASK, "snapshot.repair": False}
+    shop.run()
+    shop.reports("shop.users.low is computed")
+
+
+@scenario
+def a_column_that_a_list_leaves_out_counts_as_hidden(shop):
+    shop.source(f"{USERS}; {LOW}")
+    shop.capture = {"columns.include": ["marks.id", "users.id", "users.low"]}
+    shop.run()
+    shop.reports("shop.users.low is computed from hidden values (email)")
+
+
+main()
