@@ -221,7 +221,8 @@ def the_truncate_of_a_new_shard_before_a_large_insert(shop):
 
 @scenario
 def a_truncate_spares_a_shard_with_the_same_prefix(shop):
-    _, source = create_shards(shop, tables=["items"], **{"topic.prefix": "shop"})
+    east, source = create_shards(shop, tables=["items"], **{"topic.prefix": "shop"})
+    east.sql(f"set global server_id = {shop.source('select @@server_id')[0][0]}")
     shop.more = source + shop.sink("copy", EVOLVING)
     shop.run()
     shop.expect("select count(*) from shop.items", 6)

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text/ascii.hpp"
+#include "base/text/java_hash.hpp"
 #include "connect/cdc/events/record_names.hpp"
 #include "connect/cdc/rules/hashing.hpp"
 #include "connectors/mysql/model/engine.hpp"
@@ -18,6 +19,14 @@
 
 namespace weir::connectors::mysql {
 namespace {
+
+// If shards share a topic.prefix, the Postgres sink tells their tables apart only by their ids. A
+// source that is renamed keeps the same ones.
+std::uint32_t table_id_base(const task_state& task) {
+    const auto digest =
+        cdc::short_digest(std::to_string(task.facts.fingerprint) + task.server->address().text());
+    return base::java_hash(digest) >> 2U;  // leaves room for the ids
+}
 
 // The stored engine counts too, because the catalog may be ahead of the stream.
 bool has_engine(task_state& task, const catalog_table& table, bool (*is_wanted)(std::string_view)) {
@@ -123,8 +132,7 @@ result<> opening::connect(const std::optional<error>& gap) {
         if (secret->empty()) *secret = cdc::random_salt().value_or("");
         if (secret->empty()) return fail("cannot generate a random salt", error_kind::temporary);
     }
-    // If shards share a topic.prefix, the Postgres sink tells their tables apart only by these ids.
-    if (stored.last_table_id == 0) stored.last_table_id = task_.facts.fingerprint >> 2U;
+    if (stored.last_table_id == 0) stored.last_table_id = table_id_base(task_);
     if (auto read = read_file_facts(); !read) return read;
     if (is_finished()) return {};
     if (auto checked = check_moved_tables(task_, events_); !checked) return checked;
