@@ -76,4 +76,38 @@ def a_column_that_a_list_leaves_out_counts_as_hidden(shop):
     shop.reports("shop.users.low is computed from hidden values (email)")
 
 
+@scenario
+def a_default_of_an_online_schema_change_is_reported(shop):
+    start_masked(shop)
+    shop.weir.stop()
+    shop.source("""create table _users_gho like users;
+        alter table _users_gho add login varchar(40) default (lower(email));
+        insert into _users_gho(id, email) select * from users;
+        rename table users to _users_del, _users_gho to users;
+        alter table users alter login drop default""")
+    shop.run()
+    shop.reports("login is computed from hidden values (email)")
+
+
+@scenario
+def a_computed_key_is_reported_even_if_it_is_not_included(shop):
+    shop.source("""create table users(email varchar(40), n int,
+        login varchar(40) default (lower(email)) primary key)""")
+    shop.capture = {**MASK, "columns.include": ["marks.id", "users.email", "users.n"]}
+    shop.run()
+    shop.reports("shop.users.login is computed")
+
+
+@scenario
+def constants_and_keywords_are_no_hidden_columns(shop):
+    shop.capture = {"columns.include": ["marks.id", "t.id", "t.n", "t.at", "t.m", "t.b"]}
+    shop.start_copy("marks")
+    shop.source("""create table t(id int primary key, n int default 0,
+            at timestamp default current_timestamp, m int as (case when n > 1 then 2 end));
+        alter table t add b bit default b'1', alter n set default 1;
+        insert into t(id) values (1)""")
+    shop.expect("select id from shop.t", 1)
+    assert "is computed" not in shop.source_problems()
+
+
 main()

@@ -206,7 +206,7 @@ def an_inclusion_follows_if_not_exists_or_is_a_problem(shop):
     shop.source("create table if not exists copy like people")
     shop.run()
     if not shop.server.is_mariadb:
-        return shop.reports("shop.copy may have been created LIKE shop.people")
+        return shop.reports("the records of shop.copy lack id, a,")
     assert row_after(shop, "insert into copy select * from people", "copy") == {"id": 2, "a": "x"}
 
 
@@ -233,6 +233,17 @@ def a_rename_to_an_included_name_is_a_problem(shop):
     shop.source("""create table other(id int primary key, pin text);
         insert into other values (1, 'x'); drop table items; rename table other to items""")
     shop.reports("left out column shop.other.pin", "new name shop.items.pin")
+
+
+@scenario
+def a_swap_that_ends_an_inclusion_is_a_problem(shop):
+    include(shop, "id", "a")
+    shop.capture["tables"] = ["marks", "people"]
+    shop.run()
+    shop.source("""alter table people rename column a to b;
+        create table next(id int primary key, b text); insert into next select id, b from people;
+        rename table people to former, next to people""")
+    shop.reports("the records of shop.people lack b,")
 
 
 main()

@@ -1,5 +1,7 @@
 #include "connectors/mysql/binlog/computed_columns.hpp"
 
+#include "base/text/unicode_case.hpp"
+
 namespace weir::connectors::mysql {
 namespace {
 
@@ -28,11 +30,19 @@ void read_computed_column(token_reader tokens, std::string name,
 
 std::vector<computed_column> read_computed_columns(token_reader tokens) {
     std::vector<computed_column> out;
+    std::set<std::string> columns;
     for (tokens.find("("); tokens.accept("( ,"); tokens.find(", )")) {
         if (tokens.is("( select with")) break;
         auto name = tokens.take_column();
+        columns.insert(base::unicode_lower(name));
         read_computed_column(tokens, std::move(name), out);
     }
+    const auto is_keyword = [&](const std::string& each) {
+        return !columns.contains(base::unicode_lower(each));
+    };
+    for (auto& each : out)
+        std::erase_if(each.operands, is_keyword);
+    std::erase_if(out, [](const auto& each) { return each.operands.empty(); });
     return out;
 }
 

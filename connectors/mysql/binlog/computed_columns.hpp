@@ -11,15 +11,16 @@ namespace weir::connectors::mysql {
 
 struct computed_column {
     std::string name;
-    std::string expression = {};          // its tokens, only for comparisons
-    std::set<std::string> operands = {};  // also keywords, because names need no quotes
+    std::string expression = {};  // its tokens, only for comparisons
+    std::set<std::string> operands = {};
 };
 
 // `tokens` begin within the definition of the column `name`. Adds it if it has operands.
+// These include keywords and numbers, because names need no quotes.
 void read_computed_column(token_reader tokens, std::string name,
                           std::vector<computed_column>& into);
 
-// Takes the text of CREATE TABLE.
+// Takes the text of CREATE TABLE. All operands are columns.
 std::vector<computed_column> read_computed_columns(token_reader tokens);
 
 }  // namespace weir::connectors::mysql

@@ -341,11 +341,11 @@ bool is_signal_table_hidden(session& server, const source_settings& settings) {
 }
 
 result<> check_derived_columns(session& server, const source_settings& settings,
-                               const table_state& table, std::vector<finding>& into) {
+                               const table_name& name, std::vector<finding>& into) {
     if (!settings.has_column_rules()) return {};
-    const auto computed = list_computed_columns(server, table.name);
+    const auto computed = list_computed_columns(server, name);
     if (!computed) return pass(computed);
-    for (auto& each : find_derived_columns(table, *computed, settings.events.columns))
+    for (auto& each : find_derived_columns({.name = name}, *computed, settings.events.columns))
         into.push_back({severity::warning, std::move(each.warning), "tables"});
     return {};
 }
@@ -378,8 +378,7 @@ result<> check_columns(session& server, const source_settings& settings,
                             "tables"});
         if (!table || table->definition.columns.empty()) continue;
         columns.add(each.name, *table);
-        const table_state state = {.name = each.name, .definition = table->definition};
-        auto checked = check_derived_columns(server, settings, state, into);
+        auto checked = check_derived_columns(server, settings, each.name, into);
         if (!checked) return checked;
     }
     columns.finish();

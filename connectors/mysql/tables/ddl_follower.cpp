@@ -457,8 +457,10 @@ void ddl_follower::create(const table_name& name, const statement& parsed) {
         follow_origin(model, name);
     } else if (model != nullptr && model != &table && may_have_created &&
                task_.settings.has_column_rules()) {
-        // The catalog is ahead of the stream.
-        follow_possible_model(task_, *model, table);
+        // The catalog is ahead of the stream, so this statement may have created the table.
+        inherit_names(*model, table);
+        if (task_.facts.is_mariadb)
+            table.rules.own_names.inherit(model->name, model->rules.own_names);
     }
     follow_query(table, parsed);
     if (table.ddl.may_be_renamed)

@@ -3,22 +3,33 @@
 #include <algorithm>
 
 #include "base/text/lists.hpp"
+#include "base/text/unicode_case.hpp"
 #include "connect/cdc/rules/hashing.hpp"
-#include "connectors/mysql/tables/definition.hpp"
 #include "connectors/mysql/tables/hidden_columns.hpp"
 
 namespace weir::connectors::mysql {
+namespace {
+
+bool is_in_record_key(const table_state& table, const std::string& column) {
+    return std::ranges::any_of(table.record_key, [&](std::uint16_t index) {
+        return base::equals_in_any_case(table.definition->columns[index].name, column);
+    });
+}
+
+}  // namespace
 
 std::vector<derived_column> find_derived_columns(const table_state& table,
                                                  std::span<const computed_column> computed,
                                                  const cdc::column_rules& rules) {
     std::vector<derived_column> out;
     for (const auto& each : computed) {
-        const auto shown = delivered_characters(rules, table, each.name);
+        // Record keys have a column even if columns.include leaves it out.
+        const auto shown = is_in_record_key(table, each.name)
+                               ? shown_of(rules, table, each.name)
+                               : delivered_characters(rules, table, each.name);
         std::vector<std::string> hidden;
         std::ranges::copy_if(each.operands, std::back_inserter(hidden), [&](const auto& operand) {
-            return may_have_column(table, operand) &&
-                   delivered_characters(rules, table, operand) < shown;
+            return delivered_characters(rules, table, operand) < shown;
         });
         if (hidden.empty()) continue;
         auto warning = "column " + table.name.text() + "." + each.name +

@@ -3,6 +3,9 @@
 #include <algorithm>
 
 #include "base/text/ascii.hpp"
+#include "base/text/lists.hpp"
+#include "base/text/unicode_case.hpp"
+#include "connectors/mysql/tables/definition.hpp"
 #include "connectors/mysql/tables/derived_columns.hpp"
 
 namespace weir::connectors::mysql {
@@ -28,29 +31,41 @@ void note_reused_names(task_state& task, const table_state& table, const stateme
 
 void report_computed_columns(task_state& task, const statement& parsed) {
     if (parsed.computed_columns.empty() || parsed.tables.empty()) return;
-    const auto* table = task.tables.find(parsed.tables.front());
+    const auto& name = parsed.tables.front();
+    const bool is_create = parsed.is == verb::create;
+    const auto* shadowed = is_create ? nullptr : task.tables.find_shadowed(name);
+    const auto* table = shadowed != nullptr ? task.tables.find_known(name) : task.tables.find(name);
     // An application may repeat CREATE TABLE IF NOT EXISTS at each start.
-    if (table == nullptr || (parsed.is == verb::create && table->definition)) return;
-    for (const auto& each :
-         find_derived_columns(*table, parsed.computed_columns, task.settings.events.columns))
+    if (table == nullptr || (is_create && table->definition)) return;
+    const auto& rules = task.settings.events.columns;
+    const auto known = shadowed != nullptr ? shadowed->shadow.columns : followed_columns(*table);
+    // columns.include leaves out any word, so only a rule that hides it can suggest a column.
+    const auto is_keyword = [&](const std::string& each) {
+        return !is_create && !base::contains_in_any_case(known, each) &&
+               (!may_have_column(*table, each) || shown_of(rules, *table, each) == all_characters);
+    };
+    auto computed = parsed.computed_columns;
+    for (auto& each : computed)
+        std::erase_if(each.operands, is_keyword);
+    for (const auto& each : find_derived_columns(*table, computed, rules))
         task.note_doubt(each.warning);
 }
 
-void follow_possible_model(task_state& task, const table_state& model, table_state& table) {
-    inherit_names(model, table);
-    // MariaDB logs IF NOT EXISTS only if it creates the table.
-    if (task.facts.is_mariadb)
-        return table.rules.own_names.inherit(model.name, model.rules.own_names);
+void report_ended_inclusions(task_state& task, const table_state& table) {
     const auto& rules = task.settings.events.columns;
-    auto columns = followed_columns(model);
-    columns.emplace_back("?");  // stands for unknown ones
-    const auto is_lost = [&](const std::string& each) {
-        return captures_column(rules, model, each) && !captures_column(rules, table, each);
-    };
-    if (std::ranges::any_of(columns, is_lost))
-        task.note_doubt("table " + table.name.text() + " may have been created LIKE " +
-                        model.name.text() +
-                        ", but only the rules with its own name include its columns; add them");
+    std::vector<std::string> names;
+    for (const auto& each : table.relation->columns) {
+        if (each.hiding_aliases == 0 || rules.captures(*table.relation, each)) continue;
+        auto related = each;
+        related.hiding_aliases = 0;
+        if (rules.captures(*table.relation, related) &&
+            std::ranges::count(table.rules.omitted_columns, each.name) == 0)
+            names.push_back(each.name);
+    }
+    if (names.empty()) return;
+    task.note_doubt("the records of " + table.name.text() + " lack " + base::join(names, ", ") +
+                    ", because the rules include only names that may be those of another table or "
+                    "column; to deliver them, include their present names");
 }
 
 void report_inclusion(task_state& task, const named_column& former, const named_column& now) {

@@ -17,8 +17,9 @@ void note_reused_names(task_state& task, const table_state& table, const stateme
 // Does not ask the catalog, which may have lost the statement's columns by now.
 void report_computed_columns(task_state& task, const statement& parsed);
 
-// CREATE TABLE IF NOT EXISTS may have created the table as a copy of `model`.
-void follow_possible_model(task_state& task, const table_state& model, table_state& table);
+// For a new relation, before note_hidden_columns(): reports the columns that it leaves out, but
+// that an alias of their name would include.
+void report_ended_inclusions(task_state& task, const table_state& table);
 
 struct named_column {
     const table_state& table;

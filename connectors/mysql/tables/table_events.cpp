@@ -9,6 +9,7 @@
 #include "connectors/mysql/tables/definition.hpp"
 #include "connectors/mysql/tables/hidden_columns.hpp"
 #include "connectors/mysql/tables/key_values.hpp"
+#include "connectors/mysql/tables/rule_doubts.hpp"
 #include "connectors/mysql/tables/takeover_backlog.hpp"
 #include "connectors/mysql/values/cell_text.hpp"
 #include "connectors/mysql/values/relation_of.hpp"
@@ -115,6 +116,7 @@ void table_events::adopt(table_state& table, const table_definition& definition,
     table.record_key = record_key(*table.relation, options);
     if (is_first) follow_earlier_ddl(table, ddl);
     if (is_first) report_taken_keys(task_, table);
+    report_ended_inclusions(task_, table);
     note_hidden_columns(table, options.columns);
     const auto is_used = [&](const auto& each) { return matches_rule(table, each.second); };
     if (std::erase_if(task_.rule_problems, is_used) > 0) task_.tables.note_status(table);

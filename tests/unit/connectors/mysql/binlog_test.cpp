@@ -128,6 +128,7 @@ TEST(mysql_statement, names_the_operands_of_computed_columns) {
     EXPECT_EQ(computed("create table t(a decimal(9,2) default null, b int as (f(`a`, 'c')) stored,"
                        "key k(a, b), c int default g(t.b) comment 'x') default charset latin1"),
               "b<a c<b ");
+    EXPECT_EQ(computed("create table t(a int default 0, b bool as (true and A is null))"), "b<A ");
     EXPECT_EQ(computed("alter table t add a int, add b int generated always as (a) after x,"
                        "add (c int default (b), d int), change e f int as (d),"
                        "modify g int default f, alter h set default (g), default charset latin1"),
