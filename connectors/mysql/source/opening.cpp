@@ -394,9 +394,10 @@ result<> opening::pass_gap(gap_extent extent, const std::string& reason) {
     auto& stored = task_.stored;
     const auto& facts = task_.facts;
     const auto action = task_.settings.on_gap;
+    const auto server = task_.server->address().text() + ": ";
     if (action == cdc::gap_action::refuse)
         return fail(
-            "changes are missing on " + task_.server->address().text() + ": " + reason +
+            "changes are missing on " + (reason.starts_with(server) ? reason : server + reason) +
             ". Connect to a server that has them, or set on_gap to \"resnapshot\" to read all "
             "tables again, or to \"accept\" to continue without them");
     auto next = facts.end;
