@@ -110,4 +110,16 @@ def constants_and_keywords_are_no_hidden_columns(shop):
     assert "is computed" not in shop.source_problems()
 
 
+@scenario
+def a_default_of_a_table_without_a_definition_is_reported(shop):
+    shop.capture = {"columns.include": ["marks.id", "users.id", "users.login"]}
+    shop.start_copy("marks")
+    shop.weir.stop()
+    shop.source("""create table users(id int primary key, email varchar(40));
+        alter table users add login varchar(40) default (lower(email));
+        insert into users(id, email) values (1, 'x'); alter table users alter login drop default""")
+    shop.run()
+    shop.reports("shop.users.login is computed from hidden values (email)")
+
+
 main()

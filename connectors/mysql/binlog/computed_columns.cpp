@@ -5,17 +5,22 @@
 namespace weir::connectors::mysql {
 namespace {
 
-// Takes parentheses, a call, or a single token. MariaDB's defaults need no parentheses.
+// Takes parentheses, a call, a CASE, a name or a constant. MariaDB's defaults need no parentheses.
 void read_term(token_reader& tokens, computed_column& into) {
     using enum token_reader::kind;
     const int level = tokens.depth();
-    do {
+    int open_cases = 0;
+    for (bool has_more = true; has_more && !tokens.at_end();) {
+        if (tokens.depth() == level && tokens.is("case end"))
+            open_cases += tokens.is("case") ? 1 : -1;
         const bool is_null = tokens.is("null");
+        const bool is_dot = tokens.is(".");
         const auto [is, text] = tokens.take();
         into.expression.append(text).append(" ");
-        if ((is == word || is == quoted_name) && !is_null && !tokens.is("( ."))
-            into.operands.insert(text);
-    } while (!tokens.at_end() && (tokens.depth() > level || tokens.is("(")));
+        const bool is_prefix = tokens.is("( .");
+        if ((is == word || is == quoted_name) && !is_null && !is_prefix) into.operands.insert(text);
+        has_more = tokens.depth() > level || open_cases > 0 || is_prefix || is_dot;
+    }
 }
 
 }  // namespace

@@ -179,7 +179,9 @@ result<> ddl_follower::resolve_columns(statement& parsed) const {
 }
 
 result<> ddl_follower::add_catalog_columns(statement& parsed) const {
-    if (!parsed.has_query || parsed.tables.empty() || !task_.settings.has_column_rules()) return {};
+    if (parsed.tables.empty() || !task_.settings.has_column_rules()) return {};
+    if (!parsed.has_query && (parsed.is != verb::alter || parsed.computed_columns.empty()))
+        return {};
     const auto now = describe_table(*task_.server, parsed.tables.front());
     if (!now && now.error().kind == error_kind::temporary) return pass(now);
     if (!now) return {};

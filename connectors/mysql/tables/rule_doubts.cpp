@@ -38,7 +38,9 @@ void report_computed_columns(task_state& task, const statement& parsed) {
     // An application may repeat CREATE TABLE IF NOT EXISTS at each start.
     if (table == nullptr || (is_create && table->definition)) return;
     const auto& rules = task.settings.events.columns;
-    const auto known = shadowed != nullptr ? shadowed->shadow.columns : followed_columns(*table);
+    auto known = shadowed != nullptr ? shadowed->shadow.columns : followed_columns(*table);
+    // The table may have no definition yet.
+    known.insert(known.end(), parsed.catalog_columns.begin(), parsed.catalog_columns.end());
     // columns.include leaves out any word, so only a rule that hides it can suggest a column.
     const auto is_keyword = [&](const std::string& each) {
         return !is_create && !base::contains_in_any_case(known, each) &&

@@ -14,7 +14,7 @@ void note_reused_name(task_state& task, const table_state& table, const std::str
 // The same for the columns that an ALTER adds or renames.
 void note_reused_names(task_state& task, const table_state& table, const statement& parsed);
 
-// Does not ask the catalog, which may have lost the statement's columns by now.
+// The catalog may have lost the statement's expressions by now.
 void report_computed_columns(task_state& task, const statement& parsed);
 
 // For a new relation, before note_hidden_columns(): reports the columns that it leaves out, but

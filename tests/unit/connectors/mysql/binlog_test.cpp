@@ -133,6 +133,9 @@ TEST(mysql_statement, names_the_operands_of_computed_columns) {
                        "add (c int default (b), d int), change e f int as (d),"
                        "modify g int default f, alter h set default (g), default charset latin1"),
               "b<a c<b f<d g<f h<g ");
+    EXPECT_EQ(computed("alter table t add a int default db.t.b after x,"
+                       "add c int default case when d then e end first"),
+              "a<b c<case,d,e,end,then,when ");
     EXPECT_EQ(computed("create table t (select a, b as c from u)"), "");
 }
 
