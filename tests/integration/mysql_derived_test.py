@@ -94,6 +94,7 @@ def a_computed_key_is_reported_even_if_it_is_not_included(shop):
     shop.source("""create table users(email varchar(40), n int,
         login varchar(40) default (lower(email)) primary key)""")
     shop.capture = {**MASK, "columns.include": ["marks.id", "users.email", "users.n"]}
+    assert "users.login is computed" in shop.check(shop.text(), "--connect")[1]
     shop.run()
     shop.reports("shop.users.login is computed")
 
@@ -120,6 +121,18 @@ def a_default_of_a_table_without_a_definition_is_reported(shop):
         insert into users(id, email) values (1, 'x'); alter table users alter login drop default""")
     shop.run()
     shop.reports("shop.users.login is computed from hidden values (email)")
+
+
+@scenario
+def a_rule_for_the_whole_table_does_not_cover_the_rest(shop):
+    shop.source("""create table cards(id int primary key, pan varchar(19), code char(3),
+        num bigint as (cast(pan as signed)), head varchar(19) as (lower(pan)),
+        twice int as (id * 2), low char(3) as (lower(code)))""")
+    shop.capture = {"columns.truncate": {"shop.cards.*": 4, "shop.cards.head": 4}}
+    assert "cards.num is computed" in shop.check(shop.text(), "--connect")[1]
+    shop.run()
+    shop.reports("shop.cards.num is computed")
+    assert shop.source_problems().count("is computed") == 1
 
 
 main()

@@ -246,4 +246,12 @@ def a_swap_that_ends_an_inclusion_is_a_problem(shop):
     shop.reports("the records of shop.people lack b,")
 
 
+@scenario
+def a_rename_into_the_capture_is_a_problem_with_a_list(shop):
+    include(shop, "id", "a")
+    shop.source("""alter table items drop ssn; rename table people to _people_del;
+        drop table items; rename table _people_del to items""")
+    shop.reports("shop.items", "may have copies of hidden columns")
+
+
 main()

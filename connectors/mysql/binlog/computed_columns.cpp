@@ -1,5 +1,6 @@
 #include "connectors/mysql/binlog/computed_columns.hpp"
 
+#include "base/text/ascii.hpp"
 #include "base/text/unicode_case.hpp"
 
 namespace weir::connectors::mysql {
@@ -13,12 +14,15 @@ void read_term(token_reader& tokens, computed_column& into) {
     for (bool has_more = true; has_more && !tokens.at_end();) {
         if (tokens.depth() == level && tokens.is("case end"))
             open_cases += tokens.is("case") ? 1 : -1;
-        const bool is_null = tokens.is("null");
+        const bool is_keyword = tokens.is("null") || into.expression.ends_with(" as ") ||
+                                into.expression.ends_with(" extract ( ");
         const bool is_dot = tokens.is(".");
         const auto [is, text] = tokens.take();
-        into.expression.append(text).append(" ");
+        into.expression.append(is == word || is == symbol ? base::lower(text) : "'" + text + "'")
+            .append(" ");
         const bool is_prefix = tokens.is("( .");
-        if ((is == word || is == quoted_name) && !is_null && !is_prefix) into.operands.insert(text);
+        if ((is == word || is == quoted_name) && !is_keyword && !is_prefix)
+            into.operands.insert(text);
         has_more = tokens.depth() > level || open_cases > 0 || is_prefix || is_dot;
     }
 }

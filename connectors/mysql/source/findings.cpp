@@ -341,11 +341,15 @@ bool is_signal_table_hidden(session& server, const source_settings& settings) {
 }
 
 result<> check_derived_columns(session& server, const source_settings& settings,
-                               const table_name& name, std::vector<finding>& into) {
+                               const table_name& name, const table_definition& definition,
+                               std::vector<finding>& into) {
     if (!settings.has_column_rules()) return {};
     const auto computed = list_computed_columns(server, name);
     if (!computed) return pass(computed);
-    for (auto& each : find_derived_columns({.name = name}, *computed, settings.events.columns))
+    const table_state table = {.name = name,
+                               .definition = definition,
+                               .record_key = record_key_of(name, definition, settings.events)};
+    for (auto& each : find_derived_columns(table, *computed, settings.events.columns))
         into.push_back({severity::warning, std::move(each.warning), "tables"});
     return {};
 }
@@ -378,7 +382,7 @@ result<> check_columns(session& server, const source_settings& settings,
                             "tables"});
         if (!table || table->definition.columns.empty()) continue;
         columns.add(each.name, *table);
-        auto checked = check_derived_columns(server, settings, each.name, into);
+        auto checked = check_derived_columns(server, settings, each.name, table->definition, into);
         if (!checked) return checked;
     }
     columns.finish();

@@ -216,7 +216,8 @@ bool hides_columns(const cdc::column_rules& rules,
                    return matches_column(rule.pattern, {each.database, "?", "?"});
                });
     };
-    return !rules.excluded.empty() || !std::ranges::all_of(rules.changes, is_limit);
+    return !rules.included.empty() || !rules.excluded.empty() ||
+           !std::ranges::all_of(rules.changes, is_limit);
 }
 
 void note_hidden_columns(table_state& table, const cdc::column_rules& rules) {
@@ -268,6 +269,16 @@ std::uint32_t shown_of(const cdc::column_rules& rules, const table_state& table,
 std::uint32_t delivered_characters(const cdc::column_rules& rules, const table_state& table,
                                    const std::string& column) {
     return captures_column(rules, table, column) ? shown_of(rules, table, column) : 0;
+}
+
+bool shares_truncation(const cdc::column_rules& rules, const table_state& table,
+                       const column_definition& text, const std::string& other) {
+    const auto has_rule = [&](const std::string& column, scope within) {
+        const auto only = with_column(table, column);
+        return has_own_rule(only, only.columns.front(), rules, within);
+    };
+    return text.kind == column_kind::text && has_rule(text.name, scope::database) &&
+           may_exceed(text, shown_of(rules, table, text.name)) && !has_rule(other, scope::table);
 }
 
 std::vector<std::string> newly_hidden_columns(const cdc::column_rules& rules,

@@ -136,6 +136,9 @@ TEST(mysql_statement, names_the_operands_of_computed_columns) {
     EXPECT_EQ(computed("alter table t add a int default db.t.b after x,"
                        "add c int default case when d then e end first"),
               "a<b c<case,d,e,end,then,when ");
+    EXPECT_EQ(computed("create table t(at date, date date, year int, a date as (cast(at AS date)),"
+                       "b int as (extract(year from at)), c text as (concat('as', ' as', date)))"),
+              "a<at b<at c<date ");
     EXPECT_EQ(computed("create table t (select a, b as c from u)"), "");
 }
 
