@@ -1,6 +1,6 @@
 """Goal: the source reports a column that the server computes from hidden values.
 Method: mask a column, and use it in generated columns and defaults."""
-from mysql_masked import MASK, USERS, start_masked
+from mysql_masked import LIMIT, MASK, USERS, start_masked
 from mysql_pipeline import main
 from sync_pair import scenario
 
@@ -101,7 +101,7 @@ def a_computed_key_is_reported_even_if_it_is_not_included(shop):
 
 @scenario
 def constants_and_keywords_are_no_hidden_columns(shop):
-    shop.capture = {"columns.include": ["marks.id", "t.id", "t.n", "t.at", "t.m", "t.b"]}
+    shop.capture = {"columns.include": ["marks.id", "t.id", "t.n", "t.at", "t.m", "t.b"], **LIMIT}
     shop.start_copy("marks")
     shop.source("""create table t(id int primary key, n int default 0,
             at timestamp default current_timestamp, m int as (case when n > 1 then 2 end));
@@ -127,12 +127,18 @@ def a_default_of_a_table_without_a_definition_is_reported(shop):
 def a_rule_for_the_whole_table_does_not_cover_the_rest(shop):
     shop.source("""create table cards(id int primary key, pan varchar(19), code char(3),
         num bigint as (cast(pan as signed)), head varchar(19) as (lower(pan)),
-        twice int as (id * 2), low char(3) as (lower(code)))""")
+        twice int as (id * 2), low char(3) as (lower(code)),
+        doc json, size int as (json_length(doc)))""")
     shop.capture = {"columns.truncate": {"shop.cards.*": 4, "shop.cards.head": 4}}
     assert "cards.num is computed" in shop.check(shop.text(), "--connect")[1]
     shop.run()
-    shop.reports("shop.cards.num is computed")
-    assert shop.source_problems().count("is computed") == 1
+    shop.reports("shop.cards.num is computed", "shop.cards.size is computed")
+    assert shop.source_problems().count("is computed") == 2
+    shop.weir.stop()
+    shop.source("""drop table cards; create table cards(id int primary key, pan varchar(19),
+        brief bigint as (cast(pan as signed))); alter table cards drop brief""")
+    shop.run()
+    shop.reports("shop.cards.brief is computed")
 
 
 main()

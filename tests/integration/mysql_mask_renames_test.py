@@ -1,7 +1,7 @@
 """Goal: the source reports the clear values that a rename brings under a column rule.
 Method: deliver a column in clear, and give it a hidden name in one or more steps."""
 from mysql_masked import start_masked
-from mysql_pipeline import main
+from mysql_pipeline import GATE, main, numbers
 from sync_pair import scenario
 
 ANY_EMAIL = {"columns.mask": ["shop.*.email"]}
@@ -252,6 +252,18 @@ def a_rename_into_the_capture_is_a_problem_with_a_list(shop):
     shop.source("""alter table items drop ssn; rename table people to _people_del;
         drop table items; rename table _people_del to items""")
     shop.reports("shop.items", "may have copies of hidden columns")
+
+
+@scenario
+def a_rename_before_the_first_read_is_a_problem_with_a_list(shop):
+    shop.source(f"""create table items(id int primary key) select g as id from {numbers(500)};
+        create table secret(id int primary key, email text); do get_lock('gate', 60)""")
+    shop.capture = {"columns.include": ["marks.id", "items.id", "secret.id", "pub*.*"],
+                    "snapshot.chunk_rows": 100, "snapshot.filter": {"shop.items": GATE}}
+    shop.run()
+    shop.await_events("items", 200)
+    shop.source("rename table secret to public")
+    shop.reports("shop.public was renamed from shop.secret before")
 
 
 main()

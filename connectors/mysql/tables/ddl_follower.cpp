@@ -581,6 +581,11 @@ void ddl_follower::check_origin(table_state& table, const table_state& former,
                                 std::vector<std::string> expected) {
     if (task_.settings.captures(former.name)) {
         table.ddl.expected_columns = former.ddl.expected_columns;
+        // report_inclusion() needs the columns.
+        if (!former.definition && !former.ddl.is_created &&
+            !task_.settings.events.columns.included.empty())
+            events_.note_unknown_origin(table, "was renamed from " + former.name.text() +
+                                                   " before the source knew its columns");
     } else if (task_.hides_columns()) {
         if (has_own_rules(former)) {
             std::ranges::copy(std::views::keys(former.rules.hidden_columns),

@@ -16,16 +16,6 @@ bool is_in_record_key(const table_state& table, const std::string& column) {
     });
 }
 
-// A rule for the whole table leaves numbers whole, and may leave another part of a text.
-bool may_show_rest(const cdc::column_rules& rules, const table_state& table,
-                   const computed_column& column, const std::string& operand) {
-    return table.definition &&
-           std::ranges::any_of(table.definition->columns, [&](const auto& each) {
-               return base::equals_in_any_case(each.name, operand) &&
-                      shares_truncation(rules, table, each, column.name);
-           });
-}
-
 }  // namespace
 
 std::vector<derived_column> find_derived_columns(const table_state& table,
@@ -38,10 +28,12 @@ std::vector<derived_column> find_derived_columns(const table_state& table,
                                ? shown_of(rules, table, each.name)
                                : delivered_characters(rules, table, each.name);
         if (shown == 0) continue;
+        // A rule for the whole table leaves numbers whole, and may leave another part of a text.
+        const bool may_show_rest = !has_column_rule(rules, table, each.name);
         std::vector<std::string> hidden;
         std::ranges::copy_if(each.operands, std::back_inserter(hidden), [&](const auto& operand) {
             return delivered_characters(rules, table, operand) < shown ||
-                   may_show_rest(rules, table, each, operand);
+                   (may_show_rest && may_truncate(rules, table, operand));
         });
         if (hidden.empty()) continue;
         auto warning = "column " + table.name.text() + "." + each.name +

@@ -271,14 +271,25 @@ std::uint32_t delivered_characters(const cdc::column_rules& rules, const table_s
     return captures_column(rules, table, column) ? shown_of(rules, table, column) : 0;
 }
 
-bool shares_truncation(const cdc::column_rules& rules, const table_state& table,
-                       const column_definition& text, const std::string& other) {
-    const auto has_rule = [&](const std::string& column, scope within) {
-        const auto only = with_column(table, column);
-        return has_own_rule(only, only.columns.front(), rules, within);
-    };
-    return text.kind == column_kind::text && has_rule(text.name, scope::database) &&
-           may_exceed(text, shown_of(rules, table, text.name)) && !has_rule(other, scope::table);
+bool may_truncate(const cdc::column_rules& rules, const table_state& table,
+                  const std::string& column) {
+    using enum column_kind;
+    constexpr column_kind texts[] = {text, json, enumeration, set, uuid, inet4, inet6};
+    const auto only = with_column(table, column);
+    if (!has_own_rule(only, only.columns.front(), rules, scope::database)) return false;
+    if (!table.definition || base::contains_in_any_case(table.ddl.added_columns, column))
+        return true;
+    return std::ranges::any_of(table.definition->columns, [&](const column_definition& each) {
+        return base::equals_in_any_case(each.name, column) &&
+               std::ranges::count(texts, each.kind) > 0 &&
+               may_exceed(each, shown_of(rules, table, column));
+    });
+}
+
+bool has_column_rule(const cdc::column_rules& rules, const table_state& table,
+                     const std::string& column) {
+    const auto only = with_column(table, column);
+    return has_own_rule(only, only.columns.front(), rules, scope::table);
 }
 
 std::vector<std::string> newly_hidden_columns(const cdc::column_rules& rules,

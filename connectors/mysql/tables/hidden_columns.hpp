@@ -54,9 +54,12 @@ std::uint32_t shown_of(const cdc::column_rules& rules, const table_state& table,
 // Like shown_of(), but 0 if columns.include leaves the column out.
 std::uint32_t delivered_characters(const cdc::column_rules& rules, const table_state& table,
                                    const std::string& column);
-// Whether the rules may cut the column `text`, and `other` has at most a rule for all columns.
-bool shares_truncation(const cdc::column_rules& rules, const table_state& table,
-                       const column_definition& text, const std::string& other);
+// Whether a rule for this table may cut the column's values. Its type need not be known.
+bool may_truncate(const cdc::column_rules& rules, const table_state& table,
+                  const std::string& column);
+// Whether a rule changes the column, but not all columns of its table.
+bool has_column_rule(const cdc::column_rules& rules, const table_state& table,
+                     const std::string& column);
 // The columns of the table's definition of which the rules show less than its last records did.
 std::vector<std::string> newly_hidden_columns(const cdc::column_rules& rules,
                                               const table_state& table);

@@ -41,10 +41,11 @@ void report_computed_columns(task_state& task, const statement& parsed) {
     auto known = shadowed != nullptr ? shadowed->shadow.columns : followed_columns(*table);
     // The table may have no definition yet.
     known.insert(known.end(), parsed.catalog_columns.begin(), parsed.catalog_columns.end());
-    // columns.include leaves out any word, so only a rule that hides it can suggest a column.
+    // columns.include leaves out any word, so only a rule of its own can suggest a column.
     const auto is_keyword = [&](const std::string& each) {
         return !is_create && !base::contains_in_any_case(known, each) &&
-               (!may_have_column(*table, each) || shown_of(rules, *table, each) == all_characters);
+               (!may_have_column(*table, each) ||
+                shown_of(rules, *table, each) >= shown_of(rules, *table, "?"));
     };
     auto computed = parsed.computed_columns;
     for (auto& each : computed)
