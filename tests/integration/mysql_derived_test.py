@@ -41,6 +41,8 @@ def an_accepted_column_is_reported_only_if_it_changes(shop):
     accept(shop)
     shop.source("alter table users add n int not null default 7")
     shop.expect("select n from shop.users", (7,))
+    shop.source(shop.source("show create table users")[0][1].replace("`users`", "_users_gho"))
+    shop.settle()
     assert not shop.source_problems()
     shop.source("""set sql_log_bin = 0;
         alter table users modify head varchar(40) as (left(email, 40)); set sql_log_bin = 1;
@@ -139,6 +141,24 @@ def a_rule_for_the_whole_table_does_not_cover_the_rest(shop):
         brief bigint as (cast(pan as signed))); alter table cards drop brief""")
     shop.run()
     shop.reports("shop.cards.brief is computed")
+
+
+@scenario
+def a_default_of_a_replacement_is_reported_at_its_swap(shop):
+    start_masked(shop, tables=["users", "marks"])
+    shop.source("alter table users add login varchar(40)")
+    shop.source("""create table stage like users;
+        alter table stage alter login set default (lower(email));
+        insert into stage(id, email) select id, email from users;
+        alter table stage alter login drop default""")
+    shop.settle()
+    assert not shop.source_problems()
+    shop.restart()
+    shop.source("rename table users to former, stage to users")
+    shop.reports("has had a computed column under its former name shop.stage")
+    shop.source("""create table _users_gho(id int primary key, email varchar(40),
+        login varchar(40) default (lower(email)))""")
+    shop.reports("shop.users.login is computed")
 
 
 main()

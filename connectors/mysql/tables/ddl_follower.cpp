@@ -586,6 +586,9 @@ void ddl_follower::check_origin(table_state& table, const table_state& former,
             !task_.settings.events.columns.included.empty())
             events_.note_unknown_origin(table, "was renamed from " + former.name.text() +
                                                    " before the source knew its columns");
+    } else if (!former.rules.derived_columns.empty()) {
+        events_.note_unknown_origin(
+            table, "has had a computed column under its former name " + former.name.text());
     } else if (task_.hides_columns()) {
         if (has_own_rules(former)) {
             std::ranges::copy(std::views::keys(former.rules.hidden_columns),

@@ -33,10 +33,10 @@ void report_computed_columns(task_state& task, const statement& parsed) {
     if (parsed.computed_columns.empty() || parsed.tables.empty()) return;
     const auto& name = parsed.tables.front();
     const bool is_create = parsed.is == verb::create;
-    const auto* shadowed = is_create ? nullptr : task.tables.find_shadowed(name);
-    const auto* table = shadowed != nullptr ? task.tables.find_known(name) : task.tables.find(name);
+    auto* shadowed = task.tables.find_shadowed(name);
+    auto* table = is_create && shadowed != nullptr ? shadowed : task.tables.find_known(name);
     // An application may repeat CREATE TABLE IF NOT EXISTS at each start.
-    if (table == nullptr || (is_create && table->definition)) return;
+    if (table == nullptr || (is_create && shadowed == nullptr && table->definition)) return;
     const auto& rules = task.settings.events.columns;
     auto known = shadowed != nullptr ? shadowed->shadow.columns : followed_columns(*table);
     // The table may have no definition yet.
@@ -50,8 +50,17 @@ void report_computed_columns(task_state& task, const statement& parsed) {
     auto computed = parsed.computed_columns;
     for (auto& each : computed)
         std::erase_if(each.operands, is_keyword);
-    for (const auto& each : find_derived_columns(*table, computed, rules))
-        task.note_doubt(each.warning);
+    for (const auto& each : find_derived_columns(*table, computed, rules)) {
+        // pt-online-schema-change and dumps repeat the expressions that were reported.
+        if (std::ranges::count(table->rules.derived_columns, each.digest) > 0) continue;
+        if (table->is_present || shadowed != nullptr) {
+            task.note_doubt(each.warning);
+        } else {
+            // It matters only if the table is renamed into the capture.
+            table->rules.derived_columns = {each.digest};
+            task.tables.note_change(*table);
+        }
+    }
 }
 
 void report_ended_inclusions(task_state& task, const table_state& table) {
