@@ -250,7 +250,7 @@ void add_aliases(const table_state& table, cdc::relation& into) {
         const auto own = std::move(column.aliases.back());
         column.aliases.pop_back();
         const auto is_own = [&](const auto& each) { return table.rules.own_names.has(own, each); };
-        column.hiding_aliases = std::ranges::stable_partition(column.aliases, is_own).size();
+        column.hiding_aliases = std::ranges::partition(column.aliases, is_own).size();
     }
 }
 
