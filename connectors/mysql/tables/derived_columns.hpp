@@ -12,7 +12,7 @@ struct derived_column {
     std::string digest;  // changes if the column may reveal something else
 };
 
-// Those of which the rules show more than of a column in their expression.
+// Returns the computed columns that the rules hide less well than one of their operands.
 std::vector<derived_column> find_derived_columns(const table_state& table,
                                                  std::span<const computed_column> computed,
                                                  const cdc::column_rules& rules);

@@ -41,7 +41,8 @@ void report_computed_columns(task_state& task, const statement& parsed) {
     auto known = shadowed != nullptr ? shadowed->shadow.columns : followed_columns(*table);
     // The table may have no definition yet.
     known.insert(known.end(), parsed.catalog_columns.begin(), parsed.catalog_columns.end());
-    // columns.include leaves out any word, so only a rule of its own can suggest a column.
+    // An operand may be a keyword, and columns.include would treat that as a left-out column. So an
+    // unknown name counts as a column only if a rule hides it more than the table's other columns.
     const auto is_keyword = [&](const std::string& each) {
         return !is_create && !base::contains_in_any_case(known, each) &&
                (!may_have_column(*table, each) ||
